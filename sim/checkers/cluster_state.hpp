@@ -23,6 +23,7 @@
 #include "sim/checkers/excuses.hpp"
 #include "sim/checkers/group_state.hpp"
 #include "sim/checkers/producer_expiry.hpp"
+#include "sim/checkers/removed_state.hpp"
 #include "sim/checkers/sends.hpp"
 #include "sim/checkers/transaction_ledger.hpp"
 #include "sim/checkers/verdict.hpp"
@@ -490,6 +491,8 @@ class ClusterState {
   void follow_producers(const world::World& world, const At& at, const Note& note) {
     producer_expiry_.hear(*this, sends_, world, at, note);
   }
+  [[nodiscard]] const RemovedState& removed() const { return removed_; }
+  [[nodiscard]] RemovedState& removed() { return removed_; }
   void mention_group(const std::string& id) { groups_.mention(id); }
   void introduce_member(NodeIndex node, const std::string& group, const std::string& instance,
                         bool newer) {
@@ -524,6 +527,7 @@ class ClusterState {
   GroupStates groups_;
   TransactionLedger transactions_;
   ProducerExpiry producer_expiry_;
+  RemovedState removed_;
   // The partition that a note was about last, for which all checkers ask, and its place.
   std::optional<PartitionRef> last_ref_;
   std::size_t last_partition_ = 0;

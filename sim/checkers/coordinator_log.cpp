@@ -45,6 +45,7 @@ CoordinatorLog coordinator_log(const ClusterState& state) {
 
 std::optional<Excuse> forgotten(const ClusterState& state, const std::string& id,
                                 std::uint64_t event) {
+  if (state.removed().took_transaction(id, event)) return Excuse::kLostTransactionState;
   const TransactionLedger& ledger = state.transactions();
   const auto count = static_cast<std::int32_t>(
       std::count_if(state.partitions().begin(), state.partitions().end(),

@@ -19,12 +19,13 @@ constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kAcksOne, "acks-one", "K1",
               "A record that was acknowledged with acks=1 was never committed. R3 reports it.",
               "That record.", "scenarios/loss/acks-one.json"},
-    ExcuseRow{Excuse::kRemoved, "removed-records",
-              "R3 R9 R13 R14 R15 R19 G6 G11 T1 T2 T3 T4 T5 T7 L8 K1 K2 K4 K7",
-              "Retention or DeleteRecords removed the record. R17 judges the removal.",
-              "Offsets below the log start; for G6 and T5, at the time of the commit. For G11 and "
-              "T7, a coordinator whose log lacks its start.",
-              "scenarios/excuses/removed-records.json"},
+    ExcuseRow{
+        Excuse::kRemoved, "removed-records",
+        "R3 R9 R13 R14 R15 R19 G6 G8 G11 T1 T2 T3 T4 T5 T7 L8 K1 K2 K4 K7",
+        "Retention or DeleteRecords removed the record. R17 judges the removal.",
+        "Offsets below the log start; for G6 and T5, at the time of the commit. For G8, G11 and "
+        "T7, a coordinator whose log lacks its start.",
+        "scenarios/excuses/removed-records.json"},
     ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
               "Compaction may have removed the record. R18 checks the remaining records.",
               "Offsets that the log cleaner has processed; for G6, T5 and K7, by the time of the "
@@ -62,7 +63,8 @@ constexpr std::array kExcuses = {
               "The two processes, until the cluster has converged.",
               "scenarios/excuses/replaced-static-member.json"},
     ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5 L6",
-              "The group's partition of __consumer_offsets lost records. R4 judges that loss.",
+              "The group's partition of __consumer_offsets lost records, or an operator removed "
+              "them. R4 and R17 judge that.",
               "Assignments and commits of that group from before the loss.",
               "scenarios/excuses/lost-group-state.json"},
     ExcuseRow{Excuse::kPausedProcess, "paused-process", "R18 L4",
@@ -97,7 +99,8 @@ constexpr std::array kExcuses = {
               "scenarios/excuses/corrupt-header.json", true},
     ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state",
               "T1 T2 T3 T4 T5 T6 L7 L8 K1 K4 K9",
-              "A partition of __transaction_state lost records. R4 judges that loss.",
+              "A partition of __transaction_state lost records, or an operator removed an open "
+              "transaction. R4 and R17 judge that.",
               "Its transactional ids, from the loss on. It does not end.",
               "scenarios/excuses/lost-transaction-state.json", true},
     ExcuseRow{Excuse::kLostQuorum, "lost-quorum", "all",

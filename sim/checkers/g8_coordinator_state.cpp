@@ -54,7 +54,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
                           {moment.event, one.replica.ref(), {}, name_of(state.node(one.node).id)}))
         continue;
       const group::Shard successor = read_again(world, one);
-      check_offsets(one, successor, moment, findings);
+      check_offsets(state, one, successor, moment, findings);
       check_groups(state, one, successor, moment, findings);
     }
   }
@@ -78,6 +78,12 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     return found != unstored_.end() && found->second.contains(one.replica.ref()) &&
            findings.excuse(kCoordinatorState, Excuse::kUnstoredEmptyGroup,
                            scope_of(state, *state.groups().find(group_ref(id)), moment.event));
+  }
+  // A coordinator keeps in memory what retention or DeleteRecords takes from its log.
+  static bool removed(const ClusterState& state, const Coordinated& one, const Moment& moment,
+                      Findings& findings) {
+    return state.removed().explains_start(one.replica.ref(), one.replica.log_start(), findings) &&
+           findings.excuse(kCoordinatorState, Excuse::kRemoved, {moment.event, one.replica.ref()});
   }
 
   static group::Shard read_again(const world::World& world, const Coordinated& one) {
@@ -110,7 +116,8 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     }
     return out;
   }
-  void check_offsets(const Coordinated& one, const group::Shard& successor, const Moment& moment,
+  void check_offsets(const ClusterState& state, const Coordinated& one,
+                     const group::Shard& successor, const Moment& moment,
                      Findings& findings) const {
     const Offsets known = offsets_in(one.shard.offsets());
     // Offsets of transactions count once their markers are committed.
@@ -118,6 +125,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     read.committed_to(one.replica.high_watermark());
     const Offsets stored = offsets_in(read);
     if (known == stored) return;
+    if (std::ranges::includes(known, stored) && removed(state, one, moment, findings)) return;
     const auto text = [](const Offsets& offsets, const Offsets& others) {
       for (const auto& [key, offset] : offsets) {
         const auto other = others.find(key);
@@ -156,18 +164,23 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
         continue;
       }
       if (excused(state, id, one, moment, findings)) continue;
+      if ((!stored || found->second.generation() <= 0) && removed(state, one, moment, findings))
+        continue;
       differ(one, moment, findings, stored ? text(found->second) : "no group " + id, text(group));
       return;
     }
-    check_consumers(one, successor, moment, findings);
+    check_consumers(state, one, successor, moment, findings);
     for (const auto& [id, group] : successor.groups()) {
       if (one.shard.groups().contains(id)) continue;
+      // Offsets without the records of their KIP-848 group load as a classic group.
+      if (one.shard.consumers().contains(id) && removed(state, one, moment, findings)) continue;
       differ(one, moment, findings, "group " + id, "no such group");
       return;
     }
   }
   // Groups of the newer protocol have nothing that is not written down.
-  void check_consumers(const Coordinated& one, const group::Shard& successor, const Moment& moment,
+  void check_consumers(const ClusterState& state, const Coordinated& one,
+                       const group::Shard& successor, const Moment& moment,
                        Findings& findings) const {
     const auto text = [](const std::string& id, const group::ConsumerGroup* group) {
       if (group == nullptr) return "no group " + id;
@@ -182,6 +195,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       for (const auto& [id, group] : listed.consumers()) {
         const group::ConsumerGroup* same = find(other, id);
         if (same != nullptr && same->same_as(group)) continue;
+        if (one.shard.consumers().contains(id) && removed(state, one, moment, findings)) continue;
         differ(one, moment, findings, text(id, find(successor, id)), text(id, find(one.shard, id)));
         return false;
       }

@@ -28,7 +28,7 @@ std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& gro
   const PartitionState* home = home_of(state, group);
   if (home == nullptr) return std::nullopt;
   if (home->misled()) return Excuse::kCorruptHeader;
-  bool lost = home->deleted;
+  bool lost = home->deleted || state.removed().took_group(group.name, event, by);
   for (const GhostCut& cut : home->cuts) {
     if (cut.event > by) break;
     lost = lost || (!cut.took_nothing() && cut.event >= event) || cut.deposed_until >= event;

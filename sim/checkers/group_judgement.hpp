@@ -28,7 +28,7 @@ namespace logarium::checkers {
 
 // Why what the group stored at `event` or later may be gone at the event `by`: a leader of its
 // partition took office without committed records, or bits of them flipped. Whether that may be, R3
-// and R4 judge.
+// and R4 judge. An operator may also have removed them (removed_state.hpp).
 [[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
                                               std::uint64_t event, std::uint64_t by = UINT64_MAX);
 // The scope of such an excuse.

@@ -10,6 +10,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/client/command.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/delete_topics.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
@@ -205,6 +206,10 @@ void Suite::hear_of_input(const world::World& world, const world::EventView& eve
                          "{} was unregistered, which counts as an unclean stop");
         }
         return;
+      case protocol::ApiKey::kDeleteTopics:
+        if (protocol::is<protocol::DeleteTopicsRequest>(message))
+          state_.removed().hear(protocol::as<protocol::DeleteTopicsRequest>(message));
+        return;
       case protocol::ApiKey::kJoinGroup:
         return learn_group_id<protocol::JoinGroupRequest>(state_, message);
       case protocol::ApiKey::kConsumerGroupHeartbeat:
@@ -291,6 +296,8 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
     if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
     state_.follow_transactions(world, at, note);
     state_.follow_producers(world, at, note);
+    if (RemovedState::kInterests.has(note.index()))
+      state_.removed().hear(state_, findings_, at, note);
     if (QuorumMemory::kInterests.has(note.index()) && world.options().foreign == nullptr) {
       if (auto loss = quorum_memory_.hear(state_, at, note)) {
         review_.run(checkers_, state_, world, at);
@@ -330,6 +337,7 @@ void Suite::at_end(const world::World& world, const Moment& moment) {
     if (!is_of_servers(checker->property())) judged = Judged::kAll;
   }
   review_.add_to(findings_);
+  state_.removed().report(state_, findings_);
   results_ = results_of(state_, world, findings_, judged);
 }
 

@@ -34,5 +34,40 @@ class KeylessRecords(Case):
             self.assertEqual(self.switched(reader)['counts']['skipped'], 0)
 
 
+class InternalTopics(Case):
+    def removals(self, topic, reader, *faults, **more):
+        """Yields the words for each way to remove the topic's records, and its run."""
+        for words, config, own in (
+                ('retention', {'cleanup.policy': 'delete', 'retention.ms': '5s'}, []),
+                ('DeleteRecords', {'cleanup.policy': 'compact,delete'},
+                 [fault(12, 'delete records', {'partition': f'{topic}-0'})]),
+                ('DeleteTopics', {}, [fault(12, 'delete topic', topic)])):
+            internal = {'name': topic, 'partitions': 1, 'config': config}
+            yield words, run(topics=[{'name': 't'}, {'name': 'o'}, internal], duration='75s',
+                             clients=[producer(rate='50/s'), reader], faults=[*own, *faults],
+                             expect={'verdict': 'explained loss'}, **more)
+
+    def test_the_loss_names_the_action(self):
+        for topic, reader, how in (('__consumer_offsets', member(), 'stop'),
+                                   ('__consumer_offsets', COPIER, 'stop'),
+                                   ('__transaction_state', COPIER, 'crash')):
+            for words, result in self.removals(topic, reader, fault(10, how, 'members(g)', 35),
+                                               fault(38, 'stop', f'leader({topic}-0)', 3)):
+                with self.subTest(topic=topic, reader=reader, words=words):
+                    self.assertEqual([one['id'] for one in result['violations']], [])
+                    self.assertIn(words, str(result['explained_losses']))
+                    self.assertTrue(result['as_expected'], result['reasons'])
+
+    def test_a_coordinator_that_stays_loses_nothing(self):
+        for words, result in self.removals('__consumer_offsets', member()):
+            self.assertEqual(result['verdict'], 'fail' if words == 'DeleteTopics' else 'pass')
+
+    def test_a_commit_after_the_removal_must_be_kept(self):
+        results = dict(self.removals('__consumer_offsets', member(),
+                                     fault(38, 'stop', 'leader(__consumer_offsets-0)', 3),
+                                     rules={'off': ['load-groups-before-serving']}))
+        self.assertIn('G4', [one['id'] for one in results['DeleteRecords']['violations']])
+
+
 if __name__ == '__main__':
     unittest.main()
