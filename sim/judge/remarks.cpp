@@ -11,6 +11,7 @@
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/names.hpp"
+#include "sim/checkers/properties.hpp"
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/idle_faults.hpp"
 #include "sim/judge/producer_settings.hpp"
@@ -117,6 +118,20 @@ void add_unstored_sends(Outcome& outcome) {
   outcome.remarks.push_back(fmt::format(
       "{} of the records sent with acks=0 {} not in the log; \"lost\" does not count that",
       unstored, unstored == 1 ? "is" : "are"));
+}
+
+void add_expired_producers(Outcome& outcome) {
+  std::set<std::string> topics;
+  for (const checkers::ExcuseUse& use : outcome.excuses) {
+    if (use.excuse == checkers::Excuse::kExpiredProducer &&
+        use.property == checkers::kIdempotence.id && use.first.partition)
+      topics.insert(topic_name(outcome, use.first.partition->topic));
+  }
+  if (topics.empty()) return;
+  outcome.remarks.push_back(
+      fmt::format("retries of an idempotent producer were stored twice in {}, because its producer "
+                  "id had expired; producer.id.expiration.ms counts from the records' timestamps",
+                  fmt::join(topics, ", ")));
 }
 
 // A real producer shows its records only when it sends them.
@@ -250,6 +265,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
+  add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {
     if (one.by_totals)

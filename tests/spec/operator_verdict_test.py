@@ -69,5 +69,17 @@ class InternalTopics(Case):
         self.assertIn('G4', [one['id'] for one in results['DeleteRecords']['violations']])
 
 
+class ExpiredProducerIds(Case):
+    def test_duplicates_name_the_expiry(self):
+        drop = {'api': 'Produce', 'messages': 'response', 'silent': True, 'count': 1}
+        for by, expired in ('-48h', True), ('-1h', False):
+            result = run(cluster={'config': {'producer.id.expiration.check.interval.ms': '2s'}},
+                         clients=[producer(rate='20/s', config={'request.timeout.ms': '5s'})],
+                         faults=[fault(0, 'clock offset', {'target': 'clients', 'by': by}),
+                                 fault(10, 'filter', drop)])
+            self.assertEqual(result['counts']['stored twice'] > 0, expired)
+            self.assertEqual('producer.id.expiration.ms' in str(result['remarks']), expired)
+
+
 if __name__ == '__main__':
     unittest.main()
