@@ -60,6 +60,29 @@ std::string text_of(const Milestones::Entry& entry, const Run& run, const Outcom
   return {};
 }
 
+// A deleted topic that clients still use can come back with the brokers' defaults.
+void add_auto_created(const Run& run, std::vector<Happening>& out) {
+  if (run.world().options().foreign != nullptr) return;
+  const checkers::ClusterState& state = run.suite().state();
+  const auto& all = run.history().partitions();
+  for (const auto& [ref, partition] : all) {
+    if (ref.partition != PartitionIndex(0) || !partition.predecessor ||
+        state.is_fuzzed(partition.topic))
+      continue;
+    if (const auto asked = run.surprises().requested.find(partition.topic);
+        asked != run.surprises().requested.end() &&
+        asked->second.upper_bound(all.at(*partition.predecessor).created) !=
+            asked->second.upper_bound(partition.created))
+      continue;
+    const auto& assignments = state.find(ref)->assignments;
+    if (assignments.empty()) continue;
+    out.push_back(
+        {partition.created, fmt::format("topic {} is auto-created again with replication factor {} "
+                                        "(auto.create.topics.enable)",
+                                        partition.topic, assignments.begin()->second.size())});
+  }
+}
+
 }  // namespace
 
 std::string fault_text(const scenario::Realised& fired, const Run& run) {
@@ -104,6 +127,7 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     if (std::erase_if(entry.partitions, fuzzed) > 0 && entry.partitions.empty()) continue;
     out.push_back({entry.at, text_of(entry, run, outcome)});
   }
+  add_auto_created(run, out);
   const std::optional<Instant> healed = run.driver().healed_at();
   if (healed && !faults.empty())
     out.push_back({*healed, "all faults end, and producers stop", Happening::Kind::kHeal});

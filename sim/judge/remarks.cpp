@@ -120,6 +120,24 @@ void add_unstored_sends(Outcome& outcome) {
       unstored, unstored == 1 ? "is" : "are"));
 }
 
+void add_refused_batches(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  const auto counts = [&](const std::string& topic) {
+    return evidence.covers(topic) && !run.suite().state().is_fuzzed(topic);
+  };
+  for (const auto& [topic, limit] : run.surprises().too_large) {
+    if (!counts(topic)) continue;
+    outcome.remarks.push_back(
+        fmt::format("{} refused batches above max.message.bytes={} (MESSAGE_TOO_LARGE); with "
+                    "acks=0 the producer gets no error",
+                    topic, limit));
+  }
+  for (const std::string& topic : run.surprises().need_keys) {
+    if (!counts(topic)) continue;
+    outcome.remarks.push_back(fmt::format(
+        "{} refused records without a key (INVALID_RECORD): a compacted topic needs keys", topic));
+  }
+}
+
 void add_expired_producers(Outcome& outcome) {
   std::set<std::string> topics;
   for (const checkers::ExcuseUse& use : outcome.excuses) {
@@ -265,6 +283,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
+  add_refused_batches(outcome, run, evidence);
   add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {

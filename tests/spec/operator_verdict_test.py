@@ -81,5 +81,30 @@ class ExpiredProducerIds(Case):
             self.assertEqual('producer.id.expiration.ms' in str(result['remarks']), expired)
 
 
+class Notes(Case):
+    def remarks(self, change, **load):
+        return str(run(clients=[producer(rate='5/s', **load), READER], faults=[change])['remarks'])
+
+    def test_batches_with_acks_0_are_too_large(self):
+        for limit in 100, 100000:
+            change = {'topic': 't', 'config': {'max.message.bytes': limit}}
+            remarks = self.remarks(fault(10, 'change config', change), config={'acks': 0})
+            self.assertEqual('MESSAGE_TOO_LARGE' in remarks, limit == 100)
+
+    def test_a_compacted_topic_needs_keys(self):
+        error = fault(10, 'error code', {'api': 'Produce', 'error': 'INVALID_RECORD'}, 2)
+        self.assertNotIn('needs keys', self.remarks(error))
+        self.assertIn('needs keys', self.remarks(COMPACT))
+
+    def test_a_deleted_topic_is_auto_created(self):
+        delete = fault(10, 'delete topic', 't')
+        clients = [producer(rate='5/s'), member()]
+        result = run(clients=clients, faults=[delete, fault(12, 'create topic', {'name': 't'})])
+        self.assertNotIn('auto-created', str(result['timeline']))
+        result = run(clients=clients, faults=[delete],
+                     cluster={'config': {'auto.create.topics.enable': True}})
+        self.assertIn('auto-created again with replication factor 1', str(result['timeline']))
+
+
 if __name__ == '__main__':
     unittest.main()
