@@ -339,6 +339,13 @@ Course course_of(const Model& model) {
   return course;
 }
 
+Number derived_duration(const Model& model) {
+  if (std::ranges::count(model.phases, PhaseKind::kChaos, &Phase::kind) == 0) return model.duration;
+  const Course course = course_of(model);
+  return Number::constant(std::clamp(course.chaos.greatest() + course.quiesce_within.greatest(),
+                                     model.duration.least(), seconds(86'400).ns));
+}
+
 std::optional<CutShort> cut_short(const Model& model, const Fault& fault) {
   if (!fault.at || !fault.lasts) return std::nullopt;
   const std::int64_t end = course_of(model).chaos.least();

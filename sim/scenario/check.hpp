@@ -22,6 +22,8 @@ struct Course {
 };
 // Without phases: chaos for all of `duration` but its last third (at most 20 s).
 [[nodiscard]] Course course_of(const Model& model);
+// For a file without `duration`: the default, or longer if its chaos phase needs that.
+[[nodiscard]] Number derived_duration(const Model& model);
 
 // What is left of a fault's time when chaos ends, and the times that it needs; nothing when it
 // has all its time, or when that cannot be told before the run.

@@ -75,6 +75,8 @@ ReadResult read(std::string_view text, std::string_view file, Naming naming) {
     if (naming == Naming::kSites) naming = Naming::kClosed;
     if (naming == Naming::kOpenOrSites) naming = Naming::kOpen;
     Reader(findings).read(parsed.value, bound(out.model), "");
+    if (findings.problems().empty() && parsed.value.find("duration") == nullptr)
+      out.model.duration = derived_duration(out.model);
     if (findings.problems().empty()) complete_servers(out.model, findings);
     if (findings.problems().empty()) settle_client_properties(out.model, findings);
     if (findings.problems().empty()) check(out.model, naming, findings);

@@ -106,5 +106,13 @@ class Notes(Case):
         self.assertIn('auto-created again with replication factor 1', str(result['timeline']))
 
 
+class Duration(Case):
+    def test_only_a_given_duration_limits_the_phases(self):
+        phases = [{'chaos': '70s'}, {'heal': 'all'}, {'quiesce': {'within': '60s'}}]
+        scenario = {'clients': [producer(rate='1/s')], 'phases': phases}
+        self.assertIn('the phases take', call(['run'], {**scenario, 'duration': '60s'}).stderr)
+        self.assertEqual(run(**scenario)['digest'], run(**scenario, duration='130s')['digest'])
+
+
 if __name__ == '__main__':
     unittest.main()

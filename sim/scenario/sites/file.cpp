@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/check.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/notices.hpp"
 #include "sim/scenario/sites/layout.hpp"
@@ -65,6 +66,8 @@ Model model_of(Sites sites) {
 Model read_sites(const json::Value& file, Findings& findings) {
   Sites sites;
   Reader(findings).read(file, bound(sites), "");
+  if (findings.problems().empty() && file.find("duration") == nullptr)
+    sites.duration = derived_duration(sites.course());
   if (findings.problems().empty()) check(sites, findings);
   return model_of(std::move(sites));
 }
