@@ -15,7 +15,7 @@ bool is_member_gone(Why why) { return why == Why::kMemberDied || why == Why::kMe
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
   return a.why == b.why && a.node == b.node && a.peer == b.peer && a.via == b.via &&
-         a.step == b.step &&
+         a.step == b.step && a.detail == b.detail &&
          (a.error == b.error || a.why == Why::kRetryBackoff || a.why == Why::kMemberDied);
 }
 

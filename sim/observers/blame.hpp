@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -115,8 +116,8 @@ struct Clues {
   // The error of such a failure, if it is recent and not over.
   [[nodiscard]] std::optional<protocol::ErrorCode> failure(NodeIndex sender, NodeIndex server,
                                                            protocol::ApiKey api, Instant now) const;
-  // When a client last got an authorization error from a fault.
-  std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
+  // When a client last got an error from a fault.
+  std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_errors;
   std::map<ProducerId, Producer> producers;
   std::vector<NodeIndex> stalled;  // clients whose transaction has waited for more than kStall
   std::map<TransactionRef, note::TransactionCause> aborted_by;
@@ -241,6 +242,7 @@ class Blame {
   // blame_coordinators.cpp and blame_consumers.cpp: producers, consumers and transactions
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
+  [[nodiscard]] Cause with_size_limit(Cause cause, NodeIndex member) const;
   [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,
                                   const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> owner_of(const history::Reader& reader,

@@ -43,6 +43,17 @@ std::optional<Cause> Blame::refused(NodeIndex client) const {
   return of_leader ? cause : in_step(cause, Cause::Step::kJoin);
 }
 
+// A group coordinator returns this error only for a batch that is too large for its log; see
+// coordinator::client_error().
+Cause Blame::with_size_limit(Cause cause, NodeIndex member) const {
+  if (cause.error == ErrorCode::kUnknownServerError && real_ == nullptr &&
+      !clues_.injected_errors.contains({member, cause.error}))
+    cause.detail =
+        "the group's records exceed max.message.bytes of __consumer_offsets, by default "
+        "message.max.bytes";
+  return cause;
+}
+
 Cause Blame::of_commit(const history::Committer& who) const {
   const NodeIndex client(who.client);
   if (who.kind == history::Committer::Kind::kOffsets) return of_offset_commit(client, who.key);
@@ -66,7 +77,7 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
   } else {
     return {};
   }
-  const Cause cause = of_coordinator(request, group);
+  const Cause cause = with_size_limit(of_coordinator(request, group), member);
   // It looks for its coordinator after each refusal.
   if (const auto refusal = clues_.refused_commits.find(member);
       cause.why == Why::kNoMetadata && refusal != clues_.refused_commits.end() &&
@@ -106,6 +117,7 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
     if (relay != nullptr && !relay->has_called()) return {Why::kMirrorStarting};
   }
   if (!reader.joins) return cause;
+  if (cause.why == Why::kMemberStopped) return with_size_limit(cause, *cause.node);
   const auto could_take_over = [&](history::ClientId other) {
     return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));
   };

@@ -63,6 +63,22 @@ bool is_awaited(const Scene& scene, const history::Reader& reader, NodeIndex cli
                              [&reader](const auto& one) { return one.group == reader.group; });
 }
 
+// Whether the group still counts on a member id that the client had by that time. Empty if no
+// coordinator can tell.
+std::optional<bool> is_member(const Scene& scene, const history::Reader& reader, NodeIndex member,
+                              Instant by) {
+  const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
+  const group::Coordinator* coordinator = coordinator_of(scene, group);
+  const auto& client_ids = scene.groups.client_ids();
+  if (coordinator == nullptr || !client_ids.contains(member)) return std::nullopt;
+  // The initial delay passes no sooner without it.
+  if (group->state == note::GroupState::kPreparingRebalance && group->generation.value() <= 0)
+    return false;
+  return std::ranges::any_of(coordinator->members_of(client_ids.at(member)), [&](const auto& one) {
+    return scene.groups.node_of(member_ref(one.member), by) == member;
+  });
+}
+
 // Whether the group has more member ids of these clients than there are clients. A former
 // coordinator can make a member drop an id that the present one still has.
 bool has_unused_id(const Scene& scene, const history::Reader& reader,
@@ -229,16 +245,7 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
 bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   const auto end = clues_.ends.find(member);
   if (end == clues_.ends.end()) return false;
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  const group::Coordinator* coordinator = coordinator_of(scene_, group);
-  const auto& client_ids = scene_.groups.client_ids();
-  if (coordinator == nullptr || !client_ids.contains(member)) return end->second.holds_place;
-  // The initial delay passes no sooner without it.
-  if (group->state == note::GroupState::kPreparingRebalance && group->generation.value() <= 0)
-    return false;
-  return std::ranges::any_of(coordinator->members_of(client_ids.at(member)), [&](const auto& one) {
-    return scene_.groups.node_of(member_ref(one.member), end->second.at) == member;
-  });
+  return is_member(scene_, reader, member, end->second.at).value_or(end->second.holds_place);
 }
 
 // Whether a network partition separates the member from its coordinator, or did until lately.
@@ -267,8 +274,11 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
   if (scene_.world.application(member) == nullptr)
     return real_ != nullptr && real_->connected(member) ? cut_off(reader, member) : std::nullopt;
   const ConsumerConfig* config = consumer_config(member);
-  if (config == nullptr || member_application(member)->group_error() != ErrorCode::kNone) {
-    return std::nullopt;
+  if (config == nullptr) return std::nullopt;
+  if (const ErrorCode fatal = member_application(member)->group_error();
+      fatal != ErrorCode::kNone) {
+    if (!is_member(scene_, reader, member, scene_.world.now()).value_or(false)) return std::nullopt;
+    return Cause{Why::kMemberStopped, member, member_timeout(reader, member), fatal};
   }
   // A copier does not poll while it waits for its producer.
   if (std::ranges::count(clues_.stalled, member) > 0) {

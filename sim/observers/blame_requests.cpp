@@ -262,9 +262,9 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   const auto denial = clues_.denials.find(client);
   const bool denied = denial != clues_.denials.end() && denial->second.at + kAnswerHolds >= now;
   if (is_denial(cause.error)) {
-    const auto fault = clues_.injected_denials.find({client, cause.error});
+    const auto fault = clues_.injected_errors.find({client, cause.error});
     // While a fault and the ACLs give the same error, only the error is certain.
-    const bool injected = fault != clues_.injected_denials.end() &&
+    const bool injected = fault != clues_.injected_errors.end() &&
                           (denial == clues_.denials.end() || denial->second.error != cause.error ||
                            denial->second.at <= fault->second + kAnswerHolds);
     return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);

@@ -173,6 +173,7 @@ struct Cause {
   Step step = Step::kRecords;
   bool recovering = false;  // the missing replicas run again, so it follows from what came before
   std::optional<world::NodeIndex> peer = {};  // the other end of a link, or see WhyRow::root
+  std::string_view detail = {};  // a literal that ends the text: the limit behind the cause
 
   bool operator==(const Cause&) const = default;
 };

@@ -248,8 +248,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
         fault != injected_.end()) {
       clues_.failures[event.node][to] = {event.time, fault->second};
-      if (is_denial(fault->second))
-        clues_.injected_denials[{event.node, fault->second}] = event.time;
+      clues_.injected_errors[{event.node, fault->second}] = event.time;
     } else if (!clues_.failures.empty() && message->direction() != Message::Direction::kRequest &&
                clues_.failures_of(event.node).contains(to)) {
       clues_.failures[event.node][to].over = true;

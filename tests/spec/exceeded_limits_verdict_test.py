@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+"""A healthy cluster in which a size limit, a quota or an expiry stops a client: the report names
+it, and no setting without effect. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault, lasted
+from throughput_verdict_test import distant
+from verdict_test import Case, copier, member, producer, run
+
+WRITER = producer(rate='20/s')
+PIPELINE = [{'name': 'in'}, {'name': 'out'}]
+
+
+def chaos(seconds, *faults, **scenario):
+    phases = [{'chaos': f'{seconds}s'}, {'heal': 'all'}, {'quiesce': {'within': '60s'}}]
+    return run(duration='300s', phases=phases, faults=faults, **scenario)
+
+
+def limited(most, partitions, **reader):
+    return {'cluster': {'config': {'message.max.bytes': most}},
+            'topics': [{'name': 't', 'partitions': partitions}],
+            'clients': [WRITER, member(name='c', **reader)]}
+
+
+def refusal(api, error, seconds):
+    return fault(10, 'error code', {'api': api, 'error': error}, seconds)
+
+
+class GroupRecords(Case):
+    JOIN = fault(10, 'join', {'group': 'g', 'members': 5})
+
+    def test_a_rebalance_waits_for_the_sessions_of_members_that_have_stopped(self):
+        result = chaos(110, self.JOIN, **limited(600, 4))
+        self.assertGreater(lasted(result, 'reads', 'has stopped after UNKNOWN_SERVER_ERROR'), 80)
+        causes = result['availability']['without_reads'][0]['causes']
+        self.assertEqual({one.get('setting') for one in causes} - {None}, {'session.timeout.ms'})
+        self.assertGreater(lasted(result, 'reads', 'message.max.bytes'), 80)
+
+    def test_a_stopped_member_is_no_cause_once_its_session_is_over(self):
+        result = chaos(170, self.JOIN, fault(110, 'crash', 'client(c-6)'),
+                       fault(111, 'leave', 'client(c-5)'), **limited(600, 4))
+        later = {one['why'] for wait in result['availability']['without_reads']
+                 for one in wait['stretches'] if one['from_s'] > 110}
+        self.assertEqual(later, {'member died'})
+
+    def test_the_limit_is_named_for_kip_848_and_for_offset_commits(self):
+        result = chaos(30, **limited(600, 40, config={'group.protocol': 'consumer'}))
+        self.assertGreater(lasted(result, 'reads', 'message.max.bytes'), 80)
+        result = chaos(30, **limited(1000, 40))
+        self.assertGreater(lasted(result, 'offset_commits', 'message.max.bytes'), 19)
+
+    def test_it_is_not_named_for_the_same_error_from_a_fault(self):
+        result = chaos(30, refusal('OffsetCommit', 'UNKNOWN_SERVER_ERROR', 15), **limited(1000, 1))
+        self.assertGreater(lasted(result, 'offset_commits', 'UNKNOWN_SERVER_ERROR'), 9)
+        self.assertEqual(lasted(result, 'offset_commits', 'message.max.bytes'), 0)
+
+
+if __name__ == '__main__':
+    unittest.main()
