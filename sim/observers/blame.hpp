@@ -230,6 +230,7 @@ class Blame {
   [[nodiscard]] Lagging lagging_at(NodeIndex leader, NodeIndex fetcher) const;
   // Of a broker or a simulated consumer.
   [[nodiscard]] Advice configured(const char* setting, NodeIndex node) const;
+  [[nodiscard]] std::optional<Cause> failing_outputs(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> poll_limit(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> write_limit(history::WriterId writer,
                                                  const PartitionState& partition) const;

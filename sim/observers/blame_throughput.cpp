@@ -9,6 +9,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
@@ -144,10 +145,29 @@ Blame::Lagging Blame::lagging_at(NodeIndex leader, NodeIndex fetcher) const {
   return found == lagging_->end() ? Lagging{} : found->second;
 }
 
+// An at-least-once copier reads the same inputs again until their outputs are acknowledged.
+std::optional<Cause> Blame::failing_outputs(NodeIndex client) const {
+  const workload::CopyHistory* copies = member_application(client)->copy_history();
+  if (copies == nullptr || copies->guarantee != workload::Guarantee::kAtLeastOnce)
+    return std::nullopt;
+  const auto id = history_.find_writer(client.value(), copies->to);
+  for (const PartitionRef ref : history_.partitions_of(copies->to)) {
+    const auto& waiters = history_.partitions().at(ref).waiters;
+    if (!id || !waiters.contains(*id) || !waiters.at(*id).failing() ||
+        !waiters.at(*id).waited_after(scene_.world.now() - history::kStall))
+      continue;
+    Cause cause = in_step(of_write(*id, ref), Cause::Step::kTransaction);
+    if (!cause.via) cause.via = ref;
+    return cause;
+  }
+  return std::nullopt;
+}
+
 // Empty if the application mostly waits for records, or would get no more from a larger poll.
 std::optional<Cause> Blame::poll_limit(NodeIndex client) const {
   const auto* member = member_application(client);
   if (member == nullptr) return std::nullopt;
+  if (auto cause = failing_outputs(client)) return cause;
   const auto& [all, between_polls, work, polls, records] = member->time_use();
   if (work * 2 >= all) return Cause{Why::kBusy};
   if (between_polls * 2 < all || polls == 0) return std::nullopt;

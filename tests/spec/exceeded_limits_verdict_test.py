@@ -56,5 +56,26 @@ class GroupRecords(Case):
         self.assertEqual(lasted(result, 'offset_commits', 'message.max.bytes'), 0)
 
 
+class FailingOutputs(Case):
+    def copy(self, *faults, records, **more):
+        worker = copier(guarantee='at least once',
+                        **{'consumer config': {'max.poll.records': records}})
+        return chaos(40, *faults, topics=PIPELINE, clients=[producer('in', rate='20/s'), worker],
+                     **more)
+
+    def limit(self, at, most):
+        return fault(at, 'change config', {'topic': 'out', 'config': {'max.message.bytes': most}})
+
+    def test_a_copier_that_reads_its_inputs_again_waits_for_its_outputs(self):
+        result = self.copy(self.limit(10, 100), self.limit(30, 1000000), records=10)
+        self.wait(result, 'longest_read', 18, 21, 'MESSAGE_TOO_LARGE')
+        self.assertNotIn('max.poll.records', str(result['availability']))
+
+    def test_outputs_that_failed_earlier_do_not_hide_small_polls(self):
+        result = self.copy(self.limit(5, 100), self.limit(6, 1000000), records=1,
+                           network=distant('client(copier-1)', '25ms'))
+        self.wait(result, 'longest_read', 5, 60, 'round trips', 'max.poll.records')
+
+
 if __name__ == '__main__':
     unittest.main()
