@@ -77,5 +77,20 @@ class FailingOutputs(Case):
         self.wait(result, 'longest_read', 5, 60, 'round trips', 'max.poll.records')
 
 
+class FailingCommits(Case):
+    def goes_on(self, result):
+        return result['availability']['without_offset_commits'][0]['stretches'][-1]['goes_on']
+
+    def test_commits_that_never_succeed_wait_to_the_end_of_the_run(self):
+        result = chaos(30, **limited(1000, 40))
+        self.wait(result, 'without_offset_commits', 22, 25, 'UNKNOWN_SERVER_ERROR')
+        self.assertTrue(self.goes_on(result))
+
+    def test_a_success_or_the_end_of_the_consumer_ends_the_wait(self):
+        for partitions, event in ((1, refusal('OffsetCommit', 'UNKNOWN_SERVER_ERROR', 15)),
+                                  (40, fault(29, 'leave', 'members(g)'))):
+            self.assertFalse(self.goes_on(chaos(30, event, **limited(1000, partitions))), event)
+
+
 if __name__ == '__main__':
     unittest.main()
