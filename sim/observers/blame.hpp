@@ -232,6 +232,7 @@ class Blame {
   [[nodiscard]] Advice configured(const char* setting, NodeIndex node) const;
   [[nodiscard]] std::optional<Cause> failing_outputs(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> poll_limit(NodeIndex client) const;
+  [[nodiscard]] std::optional<Cause> sparse_batches(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> write_limit(history::WriterId writer,
                                                  const PartitionState& partition) const;
 

@@ -317,6 +317,7 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
 Cause Blame::of_buffer(NodeIndex producer) const {
   const client::ClientNode* node = library(producer);
   if (node == nullptr || !node->buffer_is_full()) return {};
+  if (auto cause = sparse_batches(producer)) return *cause;
   const std::int64_t bytes = node->setup()->producer_config()->buffer_memory;
   return {Why::kBufferFull, {}, {"buffer.memory", Advice::Scope::kClient, bytes, 16 * bytes}};
 }

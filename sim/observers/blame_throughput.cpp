@@ -46,6 +46,37 @@ std::optional<NodeIndex> last_follower(const checkers::PartitionState& partition
 
 }  // namespace
 
+// Empty unless the buffer is full although writes flow, and far smaller batches would hold as much.
+std::optional<Cause> Blame::sparse_batches(NodeIndex client) const {
+  constexpr std::int64_t kOverheadBytes = 200;  // a key, and the headers of record and batch
+  const client::ClientNode* node = library(client);
+  const scenario::Model& model = scene_.driver.plan().model;
+  const auto& clients = scene_.driver.roster().client_of;
+  if (node == nullptr || !node->buffer_is_full() || model.sample > 1 || !clients.contains(client))
+    return std::nullopt;
+  const scenario::Client& own = model.clients[clients.at(client)];
+  const std::int64_t size = node->setup()->producer_config()->batch_size;
+  std::int64_t needed = ProducerConfig().batch_size;
+  if (own.kind != scenario::ClientKind::kProducer || size < 4 * needed) return std::nullopt;
+  const auto sent = node->in_flight();
+  for (const auto& batch : sent)
+    needed =
+        std::max<std::int64_t>(needed, batch.records * (own.value_size.value() + kOverheadBytes));
+  const auto id = history_.find_writer(client.value(), own.topic);
+  if (!id || sent.empty() || size < 4 * needed) return std::nullopt;
+  for (const auto& [ref, uid] : node->oldest_records()) {
+    const PartitionState* held = scene_.state.find(ref);
+    if (held == nullptr || held->deleted || unwritable(held) || silent(client, *leader_of(*held)))
+      return std::nullopt;
+  }
+  const auto flows = [&](PartitionRef ref) {
+    const auto& all = history_.partitions().at(ref).waiters;
+    return all.contains(*id) && scene_.world.now() - all.at(*id).last_success() < kFlowing;
+  };
+  if (std::ranges::none_of(history_.partitions_of(own.topic), flows)) return std::nullopt;
+  return Cause{Why::kSparseBatches, {}, {"batch.size", Advice::Scope::kClient, size, needed}};
+}
+
 std::optional<Cause> Blame::write_limit(history::WriterId id,
                                         const PartitionState& partition) const {
   using Window = client::Blocker::Window;
@@ -54,6 +85,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   const client::ClientNode* node = library(client);
   const auto& waiters = history_.partitions().at(partition.ref).waiters;
   if (node == nullptr || !waiters.contains(id)) return std::nullopt;
+  if (auto cause = sparse_batches(client)) return cause;
   const history::Waiter& waiter = waiters.at(id);
   const Instant now = scene_.world.now();
   const client::Blocker blocker =
@@ -74,9 +106,9 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
            (expires && led != nullptr && now - led->written < kFlowing);
   };
   if (now - waiter.last_succeeded_since() <= history::kStall) return std::nullopt;
-  // Partitions take turns in full requests, so each may wait for long.
+  // Partitions take turns in full requests and in a full buffer, so each may wait for long.
   if (!flows(partition.ref) &&
-      (window != Window::kRequestSize ||
+      ((window != Window::kRequestSize && window != Window::kBufferMemory) ||
        std::ranges::none_of(history_.partitions_of(history_.writers()[id].topic), flows)))
     return std::nullopt;
   if (leader && scene_.world.saturated(client, *leader)) return Cause{Why::kBandwidth, leader};

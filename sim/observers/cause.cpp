@@ -120,6 +120,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kMetadataLost, "metadata lost", "the topic was lost with the cluster's metadata", kHides},
     {Why::kBufferFull, "buffer full", "records for other partitions fill the producer's buffer",
      kHides},
+    {Why::kSparseBatches, "buffer full",
+     "each batch reserves its full size, so mostly empty batches use up buffer.memory", kAdds},
     {Why::kCatchingUp, "follower catching up",
      "the leader waits for {node}, which left the ISR recently and is catching up", kHides},
     {Why::kReplicationThrottle, "replication throttle",

@@ -113,6 +113,7 @@ enum class Why : std::uint8_t {
   kMirrorStarting,
   kFlush,
   kCorruptBatch,
+  kSparseBatches,
 };
 
 struct WhyRow {

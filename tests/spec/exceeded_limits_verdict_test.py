@@ -92,5 +92,23 @@ class FailingCommits(Case):
             self.assertFalse(self.goes_on(chaos(30, event, **limited(1000, partitions))), event)
 
 
+class LargeBatches(Case):
+    def write(self, config):
+        writer = producer(rate='200/s', keys={'uniform': [0, 999]},
+                          config={'linger.ms': 100, **config})
+        return chaos(20, topics=[{'name': 't', 'partitions': 12}], clients=[writer],
+                     network={'latency': '10ms'})
+
+    def test_two_mostly_empty_batches_fill_the_buffer(self):
+        result = self.write({'batch.size': 16000000})
+        self.wait(result, 'longest_write', 45, 60, 'buffer full', 'batch.size')
+        self.assertLess(lasted(result, 'writes', 'waits for follower'), 0.5)
+
+    def test_the_default_size_is_not_blamed_for_a_small_buffer(self):
+        waits = str(self.write({'buffer.memory': 33000})['availability'])
+        self.assertIn('buffer.memory', waits)
+        self.assertNotIn('mostly empty', waits)
+
+
 if __name__ == '__main__':
     unittest.main()
