@@ -72,6 +72,7 @@ struct Clues {
   struct Throttle {
     NodeIndex broker;
     Instant until{0};
+    std::string_view quota = {};  // empty if it may be either of two
   };
   std::map<NodeIndex, std::map<ConnectionId, Throttle>> throttles;  // by client
   // A setback that has come twice in a row explains a wait until the third is overdue.

@@ -5,6 +5,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/metadata/quotas.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/txn/coordinator.hpp"
@@ -250,7 +251,7 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
   // No response tells a producer with acks=0 of its quota.
   if (config.acks_number() == 0 && is_vague(cause) && request.partition != nullptr &&
       is_muted(scene_.world, leader_of(*request.partition), config))
-    return {Why::kThrottled};
+    return {.why = Why::kThrottled, .detail = metadata::kProducerByteRate};
   if (cause.why == Why::kLinger) {
     // A short one explains no wait that is reported.
     if (milliseconds(config.linger_ms) * 4 < history::kStall) return {};

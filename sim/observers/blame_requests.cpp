@@ -98,10 +98,12 @@ Cause Blame::follow(const Request& request) const {
   if (auto cause = locked_out(request, broker)) return *cause;
   if (auto cause = stranded(request)) return *cause;
   if (clues_.throttles.contains(request.client)) {
+    std::optional<std::string_view> quota;  // named only if all its connections agree
     for (const auto& [connection, one] : clues_.throttles.at(request.client)) {
       if (broker.value_or(one.broker) == one.broker && one.until + kUnusual > scene_.world.now())
-        return {Why::kThrottled};
+        quota = quota.value_or(one.quota) == one.quota ? one.quota : "";
     }
+    if (quota) return {.why = Why::kThrottled, .detail = *quota};
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
   return or_setback(request.client, at_client(request, broker));

@@ -11,6 +11,7 @@
 #include "engine/base/note_set.hpp"
 #include "engine/base/note_transaction.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
@@ -21,6 +22,8 @@
 #include "engine/protocol/messages/sasl_authenticate.hpp"
 #include "engine/protocol/messages/sasl_handshake.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
 
 namespace logarium::run {
 namespace {
@@ -73,6 +76,26 @@ std::optional<protocol::ErrorCode> outcome_of_step(const Message& response) {
   for (const auto& topic : as<ListOffsetsResponse>(response).topics)
     error = first_error_in(topic.partitions, error);
   return error;
+}
+
+// A response does not say which quota throttles it: that of its API, or request_percentage, which
+// delays by at most a second. Empty if both are possible.
+std::string_view quota_behind(const Message& response, const server::ServerNode* broker) {
+  const auto api = static_cast<protocol::ApiKey>(response.api_key());
+  const std::string_view rate = api == protocol::ApiKey::kProduce ? metadata::kProducerByteRate
+                                : api == protocol::ApiKey::kFetch
+                                    ? metadata::kConsumerByteRate
+                                    : metadata::kControllerMutationRate;
+  if (milliseconds(response.throttle_ms()) > seconds(1)) return rate;
+  const metadata::ImageRef image = broker == nullptr ? nullptr : broker->image();
+  if (image == nullptr) return {};
+  bool by_rate = false, by_requests = false;
+  for (const auto [entity, values] : image->quotas()) {
+    by_rate = by_rate || values->contains(std::string(rate));
+    by_requests = by_requests || values->contains(std::string(metadata::kRequestPercentage));
+  }
+  if (by_rate == by_requests) return {};
+  return by_rate ? rate : metadata::kRequestPercentage;
 }
 
 // A transactional producer sends nothing until its last transaction has ended, and that needs a
@@ -211,12 +234,13 @@ void CauseLog::on_secured(const world::EventView& event, const Received& receive
 }
 
 // A broker throttles a connection, so the throttle ends with it.
-void CauseLog::follow_throttles(const world::EventView& event) {
+void CauseLog::follow_throttles(const Scene& scene, const world::EventView& event) {
   if (const auto* received = std::get_if<Received>(event.input)) {
     const Message* message = received->frame.body.get();
     if (message == nullptr || message->throttle_ms() <= 0) return;
-    auto& [broker, until] = clues_.throttles[event.node][received->connection];
+    auto& [broker, until, quota] = clues_.throttles[event.node][received->connection];
     broker = NodeIndex(event.origin.node);
+    quota = quota_behind(*message, checkers::server_at(scene.world, broker));
     until = std::max(until, event.time + milliseconds(message->throttle_ms()));
   } else if (const auto* closed = std::get_if<Disconnected>(event.input)) {
     clues_.throttles[event.node].erase(closed->connection);
@@ -226,7 +250,7 @@ void CauseLog::follow_throttles(const world::EventView& event) {
 }
 
 void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool quotas) {
-  if (quotas) follow_throttles(event);
+  if (quotas) follow_throttles(scene, event);
   const auto* received = std::get_if<Received>(event.input);
   if (const Message* message = received == nullptr ? nullptr : received->frame.body.get()) {
     const auto api = static_cast<protocol::ApiKey>(message->api_key());

@@ -60,7 +60,7 @@ class CauseLog {
   void on_offset_commit(const Scene& scene, NodeIndex client, NodeIndex broker,
                         const Message& response);
   void on_injected(const world::EventView& event, const Note& note);
-  void follow_throttles(const world::EventView& event);
+  void follow_throttles(const Scene& scene, const world::EventView& event);
   void on_secured(const world::EventView& event, const Received& received);
   void on_lost(const Scene& scene, const world::LostMessage& lost);
   void on_note(const Scene& scene, NodeIndex node, const Note& note);

@@ -110,5 +110,17 @@ class LargeBatches(Case):
         self.assertNotIn('mostly empty', waits)
 
 
+class Quotas(Case):
+    def test_only_the_quota_that_is_exceeded_is_named(self):
+        rates = 'producer_byte_rate', 'consumer_byte_rate'
+        for client, kind, (low, high) in ('p-1', 'writes', rates), ('c-1', 'reads', rates[::-1]):
+            quota = {'client.id': client, low: '2KB/s', high: '1MB/s'}
+            writer = producer(name='p', rate='20/s', **{'value size': '1KB'})
+            result = chaos(15, fault(5, 'set quota', quota), clients=[writer, member(name='c')])
+            self.wait(result, f'without_{kind}', 10, 80, 'throttled by a quota')
+            self.assertGreater(lasted(result, kind, low), 10)
+            self.assertEqual(lasted(result, kind, high), 0)
+
+
 if __name__ == '__main__':
     unittest.main()
