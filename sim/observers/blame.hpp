@@ -122,6 +122,7 @@ struct Clues {
   std::map<ProducerId, Producer> producers;
   std::vector<NodeIndex> stalled;  // clients whose transaction has waited for more than kStall
   std::map<TransactionRef, note::TransactionCause> aborted_by;
+  std::set<TransactionRef> expired_ids;  // until their next commit
   std::map<std::pair<NodeIndex, NodeIndex>, Instant>
       lost;  // the last message from one to the other
 };

@@ -336,6 +336,12 @@ Cause Blame::of_transaction(NodeIndex producer) const {
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
   if (made.last_error() == ErrorCode::kNone && !timed_out) return cause;
   Cause refusal{Why::kRefused, {}, {}, made.last_error()};
+  if (refusal.error == ErrorCode::kInvalidProducerIdMapping &&
+      clues_.expired_ids.contains(transaction_ref(made.transactional_id())) &&
+      !clues_.injected_errors.contains({producer, refusal.error})) {
+    refusal.detail = "the transactional id was idle for transactional.id.expiration.ms";
+    return refusal;
+  }
   // A copier's consumer may be a member at the former coordinator only.
   if (const ConsumerConfig* member = consumer_config(producer);
       member != nullptr && refusal.error == ErrorCode::kUnknownMemberId) {

@@ -351,8 +351,11 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
       clues_.aborted_by[changed->transaction] = changed->cause;
     if (changed->cause == Reason::kNewProducer)
       clues_.aborted_by.emplace(changed->transaction, changed->cause);
-    if (changed->state == note::TransactionState::kCompleteCommit)
+    if (changed->cause == Reason::kExpired) clues_.expired_ids.insert(changed->transaction);
+    if (changed->state == note::TransactionState::kCompleteCommit) {
       clues_.aborted_by.erase(changed->transaction);
+      clues_.expired_ids.erase(changed->transaction);
+    }
   } else if (note.is<note::FaultBegan>()) {
     next_look_ = scene.world.now();
   }

@@ -122,5 +122,25 @@ class Quotas(Case):
             self.assertEqual(lasted(result, kind, high), 0)
 
 
+class ExpiredTransactionalIds(Case):
+    SETTING = 'transactional.id.expiration.ms'
+
+    def copy(self, start, *faults):
+        config = {self.SETTING: '10s',
+                  'transaction.remove.expired.transaction.cleanup.interval.ms': '2s'}
+        return chaos(25, *faults, cluster={'config': config}, topics=PIPELINE,
+                     clients=[producer('in', rate='20/s', start=start),
+                              copier(**{'restart after': '20s'})])
+
+    def test_an_idle_copier_loses_its_id_and_restarts_after_a_second(self):
+        cause = self.wait(self.copy('20s'), 'without_commits', 1, 2, 'INVALID_PRODUCER_ID_MAPPING')
+        self.assertIn(self.SETTING, cause['text'])
+
+    def test_the_same_error_from_a_fault_is_no_expiry(self):
+        result = self.copy('0s', refusal('EndTxn', 'INVALID_PRODUCER_ID_MAPPING', 3))
+        self.assertGreater(lasted(result, 'commits', 'INVALID_PRODUCER_ID_MAPPING'), 1)
+        self.assertEqual(lasted(result, 'commits', self.SETTING), 0)
+
+
 if __name__ == '__main__':
     unittest.main()
