@@ -65,8 +65,8 @@ bool is_awaited(const Scene& scene, const history::Reader& reader, NodeIndex cli
 
 // Whether the group still counts on a member id that the client had by that time. Empty if no
 // coordinator can tell.
-std::optional<bool> is_member(const Scene& scene, const history::Reader& reader, NodeIndex member,
-                              Instant by) {
+std::optional<bool> is_still_member(const Scene& scene, const history::Reader& reader,
+                                    NodeIndex member, Instant by) {
   const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
   const group::Coordinator* coordinator = coordinator_of(scene, group);
   const auto& client_ids = scene.groups.client_ids();
@@ -245,7 +245,7 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
 bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   const auto end = clues_.ends.find(member);
   if (end == clues_.ends.end()) return false;
-  return is_member(scene_, reader, member, end->second.at).value_or(end->second.holds_place);
+  return is_still_member(scene_, reader, member, end->second.at).value_or(end->second.holds_place);
 }
 
 // Whether a network partition separates the member from its coordinator, or did until lately.
@@ -277,7 +277,8 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
   if (config == nullptr) return std::nullopt;
   if (const ErrorCode fatal = member_application(member)->group_error();
       fatal != ErrorCode::kNone) {
-    if (!is_member(scene_, reader, member, scene_.world.now()).value_or(false)) return std::nullopt;
+    if (!is_still_member(scene_, reader, member, scene_.world.now()).value_or(false))
+      return std::nullopt;
     return Cause{Why::kMemberStopped, member, member_timeout(reader, member), fatal};
   }
   // A copier does not poll while it waits for its producer.

@@ -120,6 +120,17 @@ def test_observer_does_not_hide_what_a_reset_skips(first):
         expect(lab, {'offsets reset': 10})
 
 
+@with_each(JOINS, STORED)
+def test_fault_that_resets_offsets_skips_or_repeats_records(start):
+    for end, count, skipped, twice in ('latest', 3, 10, 0), ('earliest', 23, 0, 10):
+        with Lab() as lab:
+            half_read(lab, start)
+            lab.fault({'reset offsets': {'group': 'billing', 'topic': 'orders', 'to': end}})
+            place(lab, range(3))
+            turn(lab, 'second', start, count)
+            expect(lab, {'offsets reset': skipped} if skipped else None, twice)
+
+
 def test_first_offsets_from_a_tool_do_not_make_an_observer_part_of_the_group():
     for start, count, skipped in (JOINS, 8, None), (5, 5, {'seek': 3}):
         with Lab() as lab:
