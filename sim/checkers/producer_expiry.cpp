@@ -143,18 +143,19 @@ std::optional<std::int64_t> ProducerExpiry::expired_until(const world::World& wo
   const std::int64_t now_ms = std::max<std::int64_t>(latest_shown(at).unix_ms(), 0);
   const server::ServerNode* server = server_at(world, node);
   const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
-  if (image == nullptr) {
-    const BrokerConfig* config = broker_config_at(world, node);
-    return config == nullptr ? std::nullopt
-                             : std::optional(now_ms - config->producer_id_expiration_ms);
-  }
   if (expirations_.size() <= node.value()) expirations_.resize(node.value() + 1);
   Expiration& known = expirations_[node.value()];
+  if (known.incarnation)
+    known.expired_until_ms = std::max(known.expired_until_ms, now_ms - known.ms);
+  if (image == nullptr) {
+    const BrokerConfig* config = broker_config_at(world, node);
+    if (config == nullptr) return std::nullopt;
+    return std::max(known.expired_until_ms, now_ms - config->producer_id_expiration_ms);
+  }
   const Incarnation incarnation = world.incarnation(node);
   if (known.incarnation != incarnation || !image->configs().same_object(known.configs)) {
     known = {incarnation, image->configs(),
-             config_in_force(world, node).broker.producer_id_expiration_ms,
-             std::max(known.expired_until_ms, known.incarnation ? now_ms - known.ms : INT64_MIN)};
+             config_in_force(world, node).broker.producer_id_expiration_ms, known.expired_until_ms};
   }
   return std::max(known.expired_until_ms, now_ms - known.ms);
 }

@@ -256,7 +256,14 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
     }
   }
   if (!found) found = rejoining(partition, leader->node);
-  return found ? found : idle;
+  if (!found) found = idle;
+  // The followers of a quiet partition have not written for long, and a new batch is on its way.
+  const bool fresh =
+      first + 1 == leader->entries.size() && scene_.world.now() - leader->written <= kUnusual;
+  if (fresh && found && found->why == Why::kFollower && found->advice.setting.empty() &&
+      runs(*found->node))
+    return std::nullopt;
+  return found;
 }
 
 }  // namespace logarium::run

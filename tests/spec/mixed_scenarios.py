@@ -185,6 +185,11 @@ def deleted_records(mix):
 
 @addition
 def recreated_topic(mix):
+    # With KIP-848, this would be transactions/recreated-input.json.
+    for kind, one in mix.clients:
+        if kind == 'copier':
+            for name in ('group.protocol', 'group.remote.assignor'):
+                one.get('consumer config', {}).pop(name, None)
     for one in mix.draw.sample(mix.plain, min(1, len(mix.plain))):
         mix.scenario['faults'].extend([
             {'label': 'mixed-deletion', 'at': '4s', 'delete topic': one['name']},
@@ -433,7 +438,8 @@ def broker_configs(mix):
               'log.cleaner.min.compaction.lag.ms': [10, 10000], 'num.replica.fetchers': [1, 4],
               'log.segment.delete.delay.ms': [1, 5000], 'producer.id.expiration.ms': [3000, 20000],
               'group.consumer.assignment.interval.ms': [1, 5000]}
-    if all(kind != 'transfers' for kind, _ in mix.clients):
+    # `transfers` needs its balances. The internal topics of fuzzers are not compacted.
+    if all(kind != 'transfers' for kind, _ in mix.clients) and 'fuzzers' not in mix.scenario:
         ranges['log.retention.ms'] = [500, 20000]
     for name in mix.draw.sample(sorted(ranges), 4):
         where = mix.draw.choice([{}, {'target': BROKER}])

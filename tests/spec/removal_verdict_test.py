@@ -7,13 +7,14 @@ import unittest
 from long_faults_verdict_test import COPIER, READER, fault
 from verdict_test import Case, call, member, producer, reader_in, run
 
+AUDITOR = {'consumer': {'assign': 'o', 'config': {'isolation.level': 'read_committed'}}}
 COMPACT = fault(20, 'change config', {'topic': 't', 'config': {'cleanup.policy': 'compact'}})
 
 
 class KeylessRecords(Case):
     def switched(self, reader, *faults, **load):
         result = run(topics=[{'name': 't', 'config': {'segment.ms': '2s'}}, {'name': 'o'}],
-                     clients=[producer(rate='20/s', records=380, **load), reader],
+                     clients=[producer(rate='20/s', records=380, **load), reader, AUDITOR],
                      faults=[*faults, COMPACT], duration='70s')
         self.assertEqual(result['violations'], [])
         return result
