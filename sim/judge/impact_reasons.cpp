@@ -214,7 +214,7 @@ bool is_first_handover(const std::vector<Phase>& phases, const Rebalances& rebal
   const Advice& advice = longest.cause.advice;
   const Duration usual = std::min(longest.to - longest.from, milliseconds(advice.value));
   return longest.cause.why == Why::kRebalance &&
-         advice.setting.ends_with("consumer.heartbeat.interval.ms") &&
+         advice.setting == "group.consumer.heartbeat.interval.ms" &&
          phases.back().to - phases.front().from <= usual + kStall &&
          longest.from < end_of_start(rebalances.all());
 }
