@@ -253,19 +253,9 @@ class ImpactFinder {
     }
   }
 
-  [[nodiscard]] std::vector<Phase> read_phases(const Party& party, const Period& period) const {
-    std::vector<Phase> phases = run_.causes().phases(party, period);
-    const auto& groups = run_.group_costs().groups();
-    const auto group = groups.find(group_ref(run_.history().readers()[party.id].group));
-    if (group != groups.end() && is_first_handover(phases, group->second.rebalances))
-      return {{period.from, period.to, {Why::kFirstRebalance}}};
-    return phases;
-  }
-
   // Records may have waited before their partition existed, also for an older one of its name, and
   // after it was deleted.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
-    if (party.kind == PartyKind::kBacklog) return read_phases(party, period);
     if (party.kind != PartyKind::kWriter) return run_.causes().phases(party, period);
     const history::Partition& partition = run_.history().partitions().at(party.partition);
     const Cause no_topic{Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition};
@@ -439,7 +429,7 @@ class ImpactFinder {
     Duration unfetched;
     for (const history::Reading::Stall& whole : stalls) {
       const auto& [period, never_read, idle] = whole;
-      std::vector<Phase> phases = read_phases({PartyKind::kReader, id, ref}, period);
+      std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
       // The consumers of a scenario keep their partitions.
       if (!reader.joins && (never_read || evidence_.clients.empty()))
         unfetched = unfetched + drop_unfetched(phases, whole);

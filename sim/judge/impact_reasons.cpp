@@ -122,22 +122,6 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   return out;
 }
 
-// When the members that started together had their assignments, if nothing else came up.
-Instant end_of_start(const std::vector<Rebalance>& all) {
-  const auto starts = [&all](const RebalanceReason& reason) {
-    return reason.reason == note::RebalanceReason::kMemberJoined &&
-           reason.at - all.front().began <= kStall;
-  };
-  Instant end{0};
-  for (const Rebalance& one : all) {
-    if (one.end != Rebalance::End::kStable || one.reasons.empty() ||
-        !std::ranges::all_of(one.reasons, starts))
-      break;
-    end = one.ended;
-  }
-  return end;
-}
-
 }  // namespace
 
 bool reads_alike(Cause a, const Cause& b) {
@@ -206,17 +190,6 @@ void join_roots(std::vector<Phase>& phases) {
       if (time * (is_leader_away(cause.why) ? 3 : 2) > whole) cause.peer = peer;
     }
   }
-}
-
-bool is_first_handover(const std::vector<Phase>& phases, const Rebalances& rebalances) {
-  const Phase& longest = *std::ranges::max_element(
-      phases, {}, [](const Phase& one) { return (one.to - one.from).ns; });
-  const Advice& advice = longest.cause.advice;
-  const Duration usual = std::min(longest.to - longest.from, milliseconds(advice.value));
-  return longest.cause.why == Why::kRebalance &&
-         advice.setting == "group.consumer.heartbeat.interval.ms" &&
-         phases.back().to - phases.front().from <= usual + kStall &&
-         longest.from < end_of_start(rebalances.all());
 }
 
 void sort_longest_first(std::vector<Impact::Reason>& reasons) {

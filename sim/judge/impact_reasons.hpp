@@ -19,10 +19,6 @@ void join_throttled(std::vector<CauseLog::Phase>& phases);
 void join_cut_off(std::vector<CauseLog::Phase>& phases);
 // A root does not split its cause. It is named if it was seen for most of the time of that cause.
 void join_roots(std::vector<CauseLog::Phase>& phases);
-// KIP-848 has no initial delay: the first member gets all partitions and hands some over. Whether a
-// reader waited only for that, and for one heartbeat. REQUIRES: there are phases.
-[[nodiscard]] bool is_first_handover(const std::vector<CauseLog::Phase>& phases,
-                                     const Rebalances& rebalances);
 void sort_longest_first(std::vector<Impact::Reason>& reasons);
 
 }  // namespace logarium::run

@@ -74,26 +74,5 @@ class AssignmentInterval(Case):
         self.assertGreater(lasted(result, 'reads', 'clock of broker'), 100)
 
 
-class GroupStart(Case):
-    def start(self, second, *faults):
-        members = [member(name=name, start=start, config={'group.protocol': 'consumer'})
-                   for name, start in (('first', '0s'), ('second', second))]
-        return run(topics=[{'name': 't', 'partitions': 2}], faults=faults,
-                   clients=[producer(keys={'uniform': [0, 99]}), *members])
-
-    def test_the_first_handover_is_no_stall(self):
-        waits = self.start('0s')['availability']
-        self.assertEqual(waits['without_reads'], [])
-        self.assertEqual(waits['longest_read'][0]['why'], 'first rebalance')
-
-    def test_the_handover_to_a_later_member_is_one(self):
-        self.wait(self.start('14s'), 'without_reads', 3, 5, 'group rebalancing',
-                  'group.consumer.heartbeat.interval.ms')
-
-    def test_a_first_handover_that_a_fault_prolongs_counts_in_full(self):
-        result = self.start('0s', fault(9, 'pause', 'members(g)', 4))
-        self.assertGreater(result['availability']['without_reads'][0]['total_s'], 7.5)
-
-
 if __name__ == '__main__':
     unittest.main()
