@@ -28,7 +28,7 @@ std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& gro
   const PartitionState* home = home_of(state, group);
   if (home == nullptr) return std::nullopt;
   if (home->misled()) return Excuse::kCorruptHeader;
-  bool lost = home->deleted || state.removed().took_group(group.name, event, by);
+  bool lost = false;
   for (const GhostCut& cut : home->cuts) {
     if (cut.event > by) break;
     lost = lost || (!cut.took_nothing() && cut.event >= event) || cut.deposed_until >= event;
@@ -37,6 +37,7 @@ std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& gro
       lost = lost || (replica.leading && replica.leader_epoch < cut.leader_epoch);
     }
   }
+  lost = lost || state.removed().took_group(group.name, event, by) || home->deleted;
   return lost ? std::optional(Excuse::kLostGroupState) : std::nullopt;
 }
 

@@ -1,18 +1,23 @@
 #include "sim/checkers/operator_commits.hpp"
 
+#include <utility>
+
 #include "sim/workload/application.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 
-void OperatorCommits::hear(const note::OffsetCommitted& commit) {
+void OperatorCommits::hear(const note::OffsetCommitted& commit, std::uint64_t event) {
   Partition& partition = partitions_[{commit.group, commit.partition}];
-  if (commit.generation >= Generation(0)) {
-    partition.by_members = commit.offset;
-  } else if (!partition.moves.empty() && partition.moves.back().from == partition.by_members) {
-    partition.moves.back().to = std::max(partition.moves.back().to, commit.offset);
-  } else if (partition.by_members < commit.offset) {
-    partition.moves.push_back({partition.by_members, commit.offset});
+  std::vector<Reset>& resets = partition.resets;
+  Reset* open = !resets.empty() && resets.back().until == UINT64_MAX ? &resets.back() : nullptr;
+  if (commit.generation < Generation(0)) {
+    if (open == nullptr)
+      open = &resets.emplace_back(Reset{{partition.by_members, commit.offset}, partition.since});
+    open->move.to = std::max(open->move.to, commit.offset);
+  } else if (std::exchange(partition.by_members, commit.offset) != commit.offset) {
+    partition.since = event;
+    if (open != nullptr && commit.offset != open->move.to) open->until = event;
   }
 }
 
@@ -20,7 +25,7 @@ std::vector<OperatorCommits::Move> OperatorCommits::of(const ClusterState& state
                                                        const world::World& world, GroupRef group,
                                                        PartitionRef partition) const {
   const auto found = partitions_.find({group, partition});
-  if (found == partitions_.end() || found->second.moves.empty()) return {};
+  if (found == partitions_.end() || found->second.resets.empty()) return {};
   for (std::uint32_t i = 0; i < world.size(); ++i) {
     const GroupState* own = state.groups().group_of(NodeIndex(i));
     const workload::Application* application = world.application(NodeIndex(i));
@@ -28,7 +33,17 @@ std::vector<OperatorCommits::Move> OperatorCommits::of(const ClusterState& state
         application->transaction_history() != nullptr)
       return {};
   }
-  return found->second.moves;
+  const PartitionState* records = state.find(partition);
+  std::vector<Move> out;
+  for (auto [move, since, until] : found->second.resets) {
+    // Such a commit has no leader epoch, so the members cannot find a truncation (KIP-320).
+    for (std::size_t i = 0; records != nullptr && i < records->cuts.size(); ++i) {
+      const GhostCut& cut = records->cuts[i];
+      if (since <= cut.event && cut.event <= until) move.from = std::min(move.from, cut.anew);
+    }
+    if (move.from < move.to) out.push_back(move);
+  }
+  return out;
 }
 
 }  // namespace logarium::checkers

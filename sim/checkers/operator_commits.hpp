@@ -16,15 +16,21 @@ class OperatorCommits {
     Offset from, to;  // from what the members had committed
   };
 
-  void hear(const note::OffsetCommitted& commit);
+  void hear(const note::OffsetCommitted& commit, std::uint64_t event);
   // None for a group that commits in transactions, since those commits have no generation either.
   [[nodiscard]] std::vector<Move> of(const ClusterState& state, const world::World& world,
                                      GroupRef group, PartitionRef partition) const;
 
  private:
+  struct Reset {
+    Move move;
+    // Between these events the members' offset stood still.
+    std::uint64_t since = 0, until = UINT64_MAX;
+  };
   struct Partition {
     Offset by_members;
-    std::vector<Move> moves;
+    std::uint64_t since = 0;
+    std::vector<Reset> resets;
   };
   std::map<std::pair<GroupRef, PartitionRef>, Partition> partitions_;
 };

@@ -105,9 +105,12 @@ bool RemovedState::explains_start(PartitionRef partition, Offset start,
 
 bool RemovedState::took_group(const std::string& group, std::uint64_t event,
                               std::uint64_t by) const {
-  return std::ranges::any_of(losses_, [&](const Loss& loss) {
-    return event <= loss.stored_by && loss.at.event <= by && loss.keeps(group);
-  });
+  bool took = false;
+  for (const Loss& loss : losses_) {
+    if (event <= loss.stored_by && loss.at.event <= by && loss.keeps(group))
+      took = loss.missed = true;
+  }
+  return took;
 }
 
 bool RemovedState::took_transaction(const std::string& id, std::uint64_t by) const {
@@ -115,8 +118,9 @@ bool RemovedState::took_transaction(const std::string& id, std::uint64_t by) con
       losses_, [&](const Loss& loss) { return loss.at.event <= by && loss.open.contains(id); });
 }
 
-bool RemovedState::took_any_transaction() const {
-  return std::ranges::any_of(losses_, [](const Loss& loss) { return !loss.open.empty(); });
+bool RemovedState::took_anything() const {
+  return std::ranges::any_of(losses_,
+                             [](const Loss& loss) { return loss.missed || !loss.open.empty(); });
 }
 
 void RemovedState::report(const ClusterState& state, Findings& findings) const {
@@ -124,7 +128,8 @@ void RemovedState::report(const ClusterState& state, Findings& findings) const {
   std::map<PartitionRef, Offset> reported;
   for (const Loss& loss : losses_) {
     const auto noticed = [&](const GroupState& group) {
-      return loss.keeps(group.name) && std::ranges::any_of(uses, [&](const ExcuseUse& use) {
+      return loss.missed && loss.keeps(group.name) &&
+             std::ranges::any_of(uses, [&](const ExcuseUse& use) {
                return use.excuse == Excuse::kLostGroupState && use.last_event >= loss.at.event &&
                       use.first.subject == group.text();
              });

@@ -38,7 +38,7 @@ class RemovedState {
                                 std::uint64_t by) const;
   // The same for an open transaction of this transactional id.
   [[nodiscard]] bool took_transaction(const std::string& id, std::uint64_t by) const;
-  [[nodiscard]] bool took_any_transaction() const;
+  [[nodiscard]] bool took_anything() const;
   // Adds an explained loss for each removal that took an open transaction, or that a check of a
   // group has noticed.
   void report(const ClusterState& state, Findings& findings) const;
@@ -53,6 +53,7 @@ class RemovedState {
     std::uint64_t stored_by = 0;      // it has taken nothing that was stored after this event
     EventAt at;                       // from when on a coordinator lacks the records
     std::set<std::string> open = {};  // transactional ids
+    mutable bool missed = false;      // took_group() has named it
     [[nodiscard]] bool keeps(const std::string& group) const;
   };
   void loaded(const ClusterState& state, const Findings& findings, const EventAt& at,

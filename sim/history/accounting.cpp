@@ -359,8 +359,6 @@ class FateFinder {
       if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
         return skipped(Skip::kOutOfRange, offset);
-      if ((wanted || furthest_of_group_) && run.keyless && compacted(offset, end))
-        return compacted_away(run, offset, end);
       return partition_.deleted ? out_.deleted : out_.pending;
     }
     // The newest jump counts: a reader may have gone back since an older one.

@@ -383,7 +383,10 @@ void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool b
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
   reading.last_commit = offset;
-  if (!reading.start || offset > reading.reached)
+  // The reader would have gone back to where the log was truncated.
+  if (by_tool && partition_at(ref).truncated)
+    reading.reached = std::min(reading.reached, reading.next);
+  if (by_tool || !reading.start || offset > reading.reached)
     move_to(reading, offset, by_tool ? Skip::kOffsetsReset : why_committed(reader, ref, offset));
 }
 

@@ -131,7 +131,7 @@ class CopiedInputs {
       for (std::uint32_t i = 0; i < poll.records; ++i) {
         const workload::Uid uid = own.uids()[poll.first_uid + i];
         Input& input = inputs_[uid];
-        input.passed |= destroyed || partition.deleted || poll.from + i < passed;
+        input.passed |= partition.deleted || poll.from + i < passed;
         input.behind |= poll.from + i < position;
         input.in_hand |= in_hand;
         input.superseded = retries && !destroyed && input.outputs == 0 && !input.copied &&
@@ -148,7 +148,6 @@ class CopiedInputs {
 
   Fate fate_of(const checkers::PartitionState& partition, const history::Reading& reading,
                Offset offset) {
-    if (compacted_without_key(partition, offset)) return Fate::kLost;
     const bool removed = offset < partition.ghost_start;
     const bool passed =
         removed || offset < std::max(reached_[partition.ref], position_in(partition));
@@ -159,7 +158,8 @@ class CopiedInputs {
     const bool was_there = before_start
                                ? offset >= reading.compacted_at_first
                                : whole != reading.passed_whole.end() && whole->from <= offset;
-    if (was_there || !checkers::compaction_removed(run_.world(), partition, offset))
+    if (was_there || compacted_without_key(partition, offset) ||
+        !checkers::compaction_removed(run_.world(), partition, offset))
       return passed ? Fate::kLost : Fate::kPending;
     return removed || before_start ? unless_fetched(reading, offset) : Fate::kNotCounted;
   }

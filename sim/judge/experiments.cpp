@@ -45,13 +45,10 @@ struct Claim {
 
 std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
                                       std::int64_t value) {
-  constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
-  std::vector<std::string> out;
-  // Only a fault sets a group's own config.
-  if (advice.scope != Advice::Scope::kGroup) {
-    out.push_back(fmt::format("{}:{}={}", kScopes[static_cast<std::size_t>(advice.scope)],
-                              advice.setting, value_text(advice, value)));
-  }
+  constexpr std::array<std::string_view, 4> kScopes = {"broker:", "topic:", "client:", ""};
+  std::vector<std::string> out = {fmt::format("{}{}={}",
+                                              kScopes[static_cast<std::size_t>(advice.scope)],
+                                              advice.setting, value_text(advice, value))};
   if (!advice.bound.empty() &&
       value < scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
                                       std::string(advice.bound)))
@@ -313,9 +310,7 @@ std::string tried_text(const std::string& setting, const std::string& value) {
 
 std::string bound_text(const std::vector<std::string>& settings) {
   constexpr std::string_view kScope = "broker:";
-  if (settings.empty() || !settings.back().starts_with(kScope) ||
-      (settings.size() == 1 && !settings.back().starts_with("broker:group.consumer.min.")))
-    return {};
+  if (settings.size() < 2 || !settings.back().starts_with(kScope)) return {};
   return fmt::format("    needs {} on the brokers\n", settings.back().substr(kScope.size()));
 }
 

@@ -92,9 +92,11 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known->cause.error = phase->cause.error;
     known->lasted = known->lasted + (phase->to - phase->from);
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
-    // A timer that has only just begun does not replace the one that ran out before it.
+    // A timer that has only just begun does not replace the one that ran out before it. A refusal
+    // is remembered for a moment after its limit was lifted.
     if (applied < kStall && phase->to - phase->from > kStall &&
-        !known->cause.advice.setting.empty() && !phase->cause.advice.setting.empty())
+        (!known->cause.advice.setting.empty() || known->cause.why == Why::kRefused) &&
+        !phase->cause.advice.setting.empty())
       known->cause.advice = phase->cause.advice;
     if (phase->cause.advice.setting == known->cause.advice.setting)
       applied = applied + (phase->to - phase->from);

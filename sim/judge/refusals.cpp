@@ -23,6 +23,7 @@
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/incremental_alter_configs.hpp"
 #include "engine/protocol/messages/unregister_broker.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/security.hpp"
 #include "sim/workload/admin_application.hpp"
 
@@ -245,10 +246,12 @@ std::optional<IdleFault::Kind> never_carried_out(const Run& run,
                                                  std::size_t fault) {
   const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
   if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
-  if (is_quota_of_nobody(run, run.plan().model.faults[fault].action))
+  const scenario::Action& action = run.plan().model.faults[fault].action;
+  const auto* of_group = action.as<scenario::faults::ChangeGroupConfig>();
+  if (is_quota_of_nobody(run, action) ||
+      (of_group != nullptr && of_group->is_classic(run.plan().model)))
     return IdleFault::Kind::kNoTarget;
   std::optional<IdleFault::Kind> out;
-  const scenario::Action& action = run.plan().model.faults[fault].action;
   for (const CommandId command : asked.commands) {
     const auto answer = answer_to(admin, command, action);
     if (!answer || decision_in(*admin.outcome(command)).changed_something()) return std::nullopt;

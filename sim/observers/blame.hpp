@@ -62,6 +62,7 @@ struct Clues {
     GroupRef group;
     MemberRef member;
     Instant at;
+    std::optional<Properties> group_config;  // its group's own, by which its session runs
   };
   struct Producer {
     NodeIndex node;
@@ -302,5 +303,8 @@ class Blame {
   mutable std::map<std::pair<NodeIndex, NodeIndex>, world::Obstacle> obstacles_;
   mutable std::map<std::string, Members> members_;  // by reader
 };
+
+// A group's own configs, by the metadata of its coordinator, or else of any broker.
+[[nodiscard]] Properties own_config(const Scene& scene, const std::string& group);
 
 }  // namespace logarium::run

@@ -135,25 +135,13 @@ bool is_stopped_static(const Scene& scene, const history::Reader& reader, NodeIn
          });
 }
 
-// The config of a KIP-848 group, by the metadata of its coordinator, or else of any broker.
+// Advice on a group's timers.
 class GroupSettings {
  public:
-  GroupSettings(const Scene& scene, const std::string& group, const BrokerConfig& broker) {
-    const auto read_at = [&](NodeIndex node) {
-      const server::ServerNode* server = checkers::server_at(scene.world, node);
-      if (server == nullptr || server->image() == nullptr) return false;
-      own_ = server->image()->config(metadata::ResourceType::kGroup, group);
-      return true;
-    };
-    const checkers::GroupState* state = scene.state.groups().find(group_ref(group));
-    if (state == nullptr || !state->coordinator || !read_at(*state->coordinator)) {
-      for (const NodeIndex node : scene.driver.roster().brokers) {
-        if (read_at(node)) break;
-      }
-    }
-    defaults_ = group_defaults(broker);
-    values_ = own_.empty() ? defaults_ : effective_group_config(defaults_, own_);
-  }
+  GroupSettings(Properties own, const BrokerConfig& broker)
+      : own_(std::move(own)),
+        defaults_(group_defaults(broker)),
+        values_(own_.empty() ? defaults_ : effective_group_config(defaults_, own_)) {}
 
   // Members learn of a rebalance from the response to their next heartbeat.
   [[nodiscard]] Advice heartbeat_interval(const ConsumerConfig& member) const {
@@ -215,6 +203,20 @@ bool is_unknown_to_a_broker(const Scene& scene, PartitionRef partition) {
 
 }  // namespace
 
+Properties own_config(const Scene& scene, const std::string& group) {
+  const auto image_at = [&scene](NodeIndex node) {
+    const server::ServerNode* server = checkers::server_at(scene.world, node);
+    return server == nullptr ? nullptr : server->image();
+  };
+  const checkers::GroupState* state = scene.state.groups().find(group_ref(group));
+  metadata::ImageRef image =
+      state != nullptr && state->coordinator ? image_at(*state->coordinator) : nullptr;
+  for (const NodeIndex node : scene.driver.roster().brokers) {
+    if (image == nullptr) image = image_at(node);
+  }
+  return image == nullptr ? Properties{} : image->config(metadata::ResourceType::kGroup, group);
+}
+
 const workload::GroupConsumerApplication* Blame::member_application(NodeIndex node) const {
   return dynamic_cast<const workload::GroupConsumerApplication*>(scene_.world.application(node));
 }
@@ -232,7 +234,10 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
   if (own == nullptr || std::ranges::none_of(reader.clients, could_take_over)) return {};
   if (own->has_newer_protocol()) {
     const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
-    return GroupSettings(scene_, reader.group, broker).session_timeout();
+    const auto at_end =
+        holds_place(reader, member) ? clues_.ends.at(member).group_config : std::nullopt;
+    return GroupSettings(at_end.value_or(own_config(scene_, reader.group)), broker)
+        .session_timeout();
   }
   Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, own->session_timeout_ms,
                           2 * own->heartbeat_interval_ms);
@@ -260,9 +265,11 @@ std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex mem
 
 // What keeps one member from taking part in its group.
 std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
-  if (holds_place(reader, member)) {
-    if (is_stopped_static(scene_, reader, member, clues_.ends.at(member)))
+  const bool holds = holds_place(reader, member);
+  if (holds && is_stopped_static(scene_, reader, member, clues_.ends.at(member))) {
+    if (!scene_.state.node(member).up)
       return Cause{Why::kMemberStopped, member, member_timeout(reader, member)};
+  } else if (holds) {
     constexpr ErrorCode kUnreleased = ErrorCode::kUnreleasedInstanceId;
     const auto* next = scene_.state.node(member).up ? member_application(member) : nullptr;
     const bool refused = next != nullptr && next->group_error() == kUnreleased;
@@ -310,7 +317,7 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
   const auto [known, fresh] = members_.try_emplace(reader.name);
   Members& out = known->second;
   if (!fresh) return out;
-  const GroupSettings settings(scene_, reader.group,
+  const GroupSettings settings(own_config(scene_, reader.group),
                                coordinator_config(group::kOffsetsTopic, reader.group));
   std::array<std::pair<bool, std::int64_t>, 2>
       latest;  // has not rejoined yet; its heartbeat interval
@@ -410,7 +417,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
   const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
-  const GroupSettings settings(scene_, reader.group, broker);
+  const GroupSettings settings(own_config(scene_, reader.group), broker);
   if (auto cause = delayed_assignment(scene_, *group, settings)) return *cause;
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;

@@ -66,7 +66,8 @@ std::optional<Cause> Blame::sparse_batches(NodeIndex client) const {
   if (!id || sent.empty() || size < 4 * needed) return std::nullopt;
   for (const auto& [ref, uid] : node->oldest_records()) {
     const PartitionState* held = scene_.state.find(ref);
-    if (held == nullptr || held->deleted || unwritable(held) || silent(client, *leader_of(*held)))
+    if (held == nullptr || held->deleted || unwritable(held) || silent(client, *leader_of(*held)) ||
+        scene_.world.saturated(client, *leader_of(*held)))
       return std::nullopt;
   }
   const auto flows = [&](PartitionRef ref) {

@@ -325,6 +325,8 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     end.holds_place = end.holds_place || !end.orderly || member->second.is_static;
     end.member = member->second.id;
     end.group = member->second.group;
+    if (const checkers::GroupState* group = scene.state.groups().find(end.group))
+      end.group_config = own_config(scene, group->name);
     members_.erase(member);
   } else if (const auto* joined = note.get_if<note::MemberJoined>(); joined && setup) {
     const auto& config = std::get<ConsumerConfig>(setup->config);

@@ -173,13 +173,9 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
     if (history_.has(compacted->partition))
       history_.compacted(compacted->partition, compacted->next);
   } else if (const auto* commit = note.get_if<note::OffsetCommitted>()) {
-    for (const auto& [id, group] : resets_) {
-      if (commit->generation >= Generation(0) || commit->group != group_ref(group)) continue;
-      for (history::ReaderId reader = 0; reader < history_.readers().size(); ++reader) {
-        if (history_.readers()[reader].group == group && history_.has(commit->partition))
-          history_.committed(reader, commit->partition, commit->offset, true);
-      }
-    }
+    const auto is_reset = [commit](const auto& one) { return one.second == commit->group; };
+    if (commit->generation < Generation(0) && std::ranges::any_of(resets_, is_reset))
+      on_reset(scene, *commit);
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});
@@ -198,10 +194,21 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
 void ClientFeed::follow_resets(const world::EventView& event) {
   if (const auto* given = std::get_if<CommandInput>(event.input)) {
     const auto* call = dynamic_cast<const client::AdminCall*>(given->command.get());
-    if (call != nullptr && call->reset) resets_[given->id] = call->reset->group;
+    if (call != nullptr && call->reset) resets_[given->id] = group_ref(call->reset->group);
   }
   for (const Action& action : event.effects->actions) {
     if (const auto* answer = std::get_if<Answer>(&action)) resets_.erase(answer->command);
+  }
+}
+
+void ClientFeed::on_reset(const Scene& scene, const note::OffsetCommitted& commit) {
+  for (history::ReaderId id = 0; id < history_.readers().size(); ++id) {
+    const history::Reading* reading = history_.reading(id, commit.partition);
+    if (reading == nullptr || group_ref(history_.readers()[id].group) != commit.group) continue;
+    // Records that were removed before are out of range.
+    if (commit.offset <= reading->reached ||
+        commit.offset > scene.state.find(commit.partition)->ghost_start)
+      history_.committed(id, commit.partition, commit.offset, true);
   }
 }
 

@@ -73,6 +73,7 @@ class ClientFeed {
 
   void on_server_note(const Scene& scene, const Note& note);
   void follow_resets(const world::EventView& event);
+  void on_reset(const Scene& scene, const note::OffsetCommitted& commit);
   void follow_leader(const Scene& scene, PartitionRef ref);
   void name_partitions(const checkers::ClusterState& state, Instant now);
 
@@ -98,9 +99,9 @@ class ClientFeed {
 
   history::History history_;
   CommitWaits transactions_{history::kStall};
-  std::vector<Client> clients_;              // by node
-  std::vector<SendTimes> sent_;              // by application
-  std::map<CommandId, std::string> resets_;  // the groups whose offsets are being reset
+  std::vector<Client> clients_;           // by node
+  std::vector<SendTimes> sent_;           // by application
+  std::map<CommandId, GroupRef> resets_;  // the groups whose offsets are being reset
   Delivered to_anybody_;
   std::vector<Delivered> to_reader_;            // by ReaderId
   std::vector<std::optional<NodeId>> leaders_;  // by PartitionState::index

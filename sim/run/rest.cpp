@@ -339,7 +339,7 @@ std::string commits_missing(const world::World& world, const scenario::Driver& d
 std::string unread_without_loss(const world::World& world, const scenario::Driver& driver,
                                 const ClusterState& state) {
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
-  if (state.removed().took_any_transaction()) return {};
+  if (state.removed().took_anything()) return {};
   std::set<std::string> damaged, groups;  // topics, and their readers
   for (const PartitionState& one : state.partitions()) {
     if (std::ranges::all_of(one.cuts, &checkers::GhostCut::took_nothing) && !one.misled() &&

@@ -10,7 +10,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/definition.hpp"
 #include "sim/scenario/check.hpp"
-#include "sim/scenario/faults/described.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/triggers.hpp"
 
 namespace logarium::scenario {
@@ -138,7 +138,10 @@ void check_trigger(const Fault& fault, const std::string& path, const Names& nam
     const std::string_view key = fault.lasts ? "for" : "until";
     findings.add_at(
         fmt::format("{}.{}", path, key),
-        fmt::format("\"{}\" has no duration, so it does not take \"{}\"", kind.name, key));
+        fmt::format("\"{}\" has no duration, so it does not take \"{}\"{}", kind.name, key,
+                    fault.action.as<faults::ConfigChange>() != nullptr
+                        ? "; undo it with a later \"delete\""
+                        : ""));
   }
   if (fault.when) check_when(*fault.when, path + ".when", names, findings);
   if (fault.until) check_when(*fault.until, path + ".until", names, findings);

@@ -10,6 +10,7 @@
 #include "engine/config/topic_config.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/notices.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -245,7 +246,16 @@ void add_expect(std::string& out, const Expect& expect) {
 
 }  // namespace
 
-std::string action_text(const Action& action) { return differences(action); }
+std::string action_text(const Action& action) {
+  std::string text = differences(action);
+  const std::string name(action.descriptor().name);
+  constexpr std::string_view kKey = " config";
+  if (name.ends_with(kKey) && text.starts_with(name + " config "))
+    text.erase(name.size(), kKey.size());
+  const auto* reset = action.as<faults::ResetOffsets>();
+  const bool untold = reset != nullptr && !reset->by && reset->end == workload::LogEnd::kEarliest;
+  return untold ? text + ", to earliest" : text;
+}
 
 std::string when_text(const When& when) {
   const bool untold = when.what == when_isr() && when.size == When{}.size;

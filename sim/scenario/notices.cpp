@@ -416,12 +416,7 @@ void add_unread_changes(const Model& model, std::vector<std::string>& out) {
       out.emplace_back(
           "elections do not use one broker's unclean.leader.election.enable; leave out \"target\"");
     const auto* change = fault.action.as<faults::ChangeGroupConfig>();
-    if (change == nullptr) continue;
-    std::set<std::string> protocols;
-    for (const Client& client : model.clients) {
-      if (client.group == change->group) protocols.insert(group_protocol_of(client));
-    }
-    if (protocols != std::set<std::string>{"classic"}) continue;
+    if (change == nullptr || !change->is_classic(model)) continue;
     out.push_back(printable(
         fmt::format("the configs of group {} have no effect on members with group.protocol=classic",
                     change->group)));

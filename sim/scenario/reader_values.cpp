@@ -466,6 +466,8 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
     const std::string of_unit = unit_problem(name, value);
     return end.error().message + (of_unit.empty() ? "" : "; " + of_unit);
   }
+  if (name.ends_with(".replication.throttled.rate"))
+    return R"(use the fault "throttle replication")";
   if (name == "internal.segment.bytes")
     return "use segment.bytes; a scenario allows small values for it";
   if (is_of_servers(name)) return fmt::format("{} cannot be set: the simulator controls it", name);

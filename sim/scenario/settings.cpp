@@ -13,7 +13,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/sample.hpp"
@@ -106,6 +106,7 @@ class Setter {
     if (of_topics && is_topic_key(setting_.name)) topic_keys(setting_.name, setting_.of);
     if (of_topics) topics();
     if (any || setting_.scope == SettingScope::kClient) clients();
+    if (setting_.scope != SettingScope::kClient) config_changes();
     if (!problem_.empty()) return wrong(problem_);
     if (!known_) return wrong(unknown());
     if (!matched_) {
@@ -288,6 +289,33 @@ class Setter {
     }
   }
 
+  // Only faults set a group's own configs. Those of brokers and topics have a value to start with.
+  void config_changes() {
+    const bool of_group =
+        setting_.scope == SettingScope::kAny && has_config(ConfigKind::kGroup, setting_.name);
+    if (of_group) {
+      known_ = true;
+      unfit_ =
+          "no \"change group config\" sets it; the default of all groups is group." + setting_.name;
+    }
+    const ConfigEntry* of_topic = find_topic_config(setting_.name);
+    for (Fault& fault : model_.faults) {
+      auto* change = fault.action.as<faults::ConfigChange>();
+      if (change == nullptr) continue;
+      const std::string& name = of_topic == nullptr                    ? setting_.name
+                                : change->kind() == ConfigKind::kTopic ? of_topic->name
+                                                                       : of_topic->server_name;
+      if (!change->config.contains(name)) continue;
+      if (of_group) {
+        put(change->config, ConfigKind::kGroup, name, "");
+      } else if (change->config.at(name).text != value_) {
+        model_.partial_settings.push_back(
+            fmt::format(R"({} does not replace the value that the fault "{}" sets)", setting_.text,
+                        change->descriptor().name));
+      }
+    }
+  }
+
   void clients() {
     for (Client& one : model_.clients) {
       if (one.kind == ClientKind::kProducer) {
@@ -388,7 +416,7 @@ std::string meaning_of(std::string_view setting) {
   if (name == "replication.factor") return "Number of replicas of each partition.";
   if (const ConfigEntry* topic = find_topic_config(name)) return topic->meaning;
   for (const ConfigKind kind :
-       {ConfigKind::kServer, ConfigKind::kProducer, ConfigKind::kConsumer}) {
+       {ConfigKind::kServer, ConfigKind::kProducer, ConfigKind::kConsumer, ConfigKind::kGroup}) {
     if (const ConfigEntry* entry = find_config(kind, name)) return entry->meaning;
   }
   return {};

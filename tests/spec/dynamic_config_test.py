@@ -32,6 +32,11 @@ class Brokers(Case):
                 self.wait(result, 'without_writes', 12, 13.5, 'under min ISR', MIN_ISR)
                 self.assertEqual(tried(result, MIN_ISR)['after_s'], 0)
 
+    def test_set_says_that_a_fault_keeps_its_value(self):
+        change = fault(1, BROKERS, {'config': {MIN_ISR: 3}})
+        result = run('--set', MIN_ISR + '=2', clients=[producer()], faults=[change])
+        self.assertIn('does not replace the value that the fault', str(result))
+
     def test_a_topics_own_value_takes_precedence(self):
         result = self.outage(BROKERS, {}, {MIN_ISR: 2})
         self.assertEqual(result['availability']['without_writes'], [])
@@ -42,6 +47,7 @@ class Brokers(Case):
                       fault(10, BROKERS, {'target': target, 'delete': 'message.max.bytes'})]
             result = run(clients=[producer(rate='10/s')], faults=faults)
             self.assertAlmostEqual(result['counts']['failed'], failed, delta=failed / 25)
+            self.assertEqual('max.message.bytes' in str(result['availability']), failed > 0)
 
     def test_a_short_default_retention_deletes_unread_records(self):
         config = {'log.retention.check.interval.ms': 1000, 'log.initial.task.delay.ms': 0,
@@ -95,7 +101,15 @@ class Groups(Case):
                             fault(21, GROUP, {'group': 'g', 'delete': SESSION}),
                             config={'group.consumer.min.session.timeout.ms': 6000})
         self.assertEqual(result['verdict'], 'pass', result['violations'])
-        self.assertLess(result['availability']['without_reads'][0]['total_s'], 16)
+        self.wait(result, 'without_reads', 5, 16, 'member died', SESSION)
+        late = self.crash(fault(22, GROUP, {'group': 'g', 'config': {SESSION: '60s'}}))
+        self.wait(late, 'without_reads', 40, 51, 'member died', 'group.' + SESSION)
+
+    def test_a_classic_group_has_no_use_for_its_configs(self):
+        change = fault(1, GROUP, {'group': 'g', 'config': {SESSION: '60s'}})
+        for config, idle in (({}, 1), (KIP_848, 0)):
+            result = run(clients=[producer(), member(config=config)], faults=[change])
+            self.assertEqual(len(result['faults_without_effect']), idle)
 
     def test_a_long_session_of_the_brokers_violates_nothing(self):
         result = self.crash(config={'group.' + SESSION: 600_000},
@@ -116,6 +130,8 @@ class Mistakes(Case):
                 (BROKERS, {'target': 'clients', 'delete': 'log.roll.ms'}, 'only a broker'),
                 (BROKERS, {'config': {MIN_ISR: 2}, 'delete': MIN_ISR}, 'also in "config"'),
                 (BROKERS, {'config': {SESSION: 1}}, GROUP),
+                (BROKERS, {'delete': 'log.roll.ms,log.retention.ms'}, 'as a list'),
+                (BROKERS, {'config': {'leader.replication.throttled.rate': 1}}, 'throttle repl'),
                 (GROUP, {'group': 'g', 'config': {'session.timeout.ms': 1}}, 'called ' + SESSION),
                 (GROUP, {'group': 'g', 'delete': SESSION}, 'group.protocol=classic')):
             done = call(['scenario', 'validate'],

@@ -47,10 +47,34 @@ class OffsetReset(Case):
             self.assertIn('the group has members', str(result))
             self.assertEqual(len(result['faults_without_effect']), 1)
 
+    def test_a_second_reset_undoes_the_first_or_has_no_effect(self):
+        back = fault(22, 'reset offsets', {'group': 'g', 'topic': 't'})
+        undone = reset({'to': 'latest'}, back)
+        self.counts(undone, 150, 0)
+        self.assertEqual(undone['faults_without_effect'], [])
+        self.assertEqual(len(reset({}, back)['faults_without_effect']), 1)
+
+    def test_records_that_were_deleted_before_are_out_of_range(self):
+        reasons = reader_in(reset({}, fault(18, 'delete records', 't-0')))['skip_reasons']
+        self.assertEqual(list(reasons), ['offset out of range'])
+
+    def test_members_miss_a_truncation_below_the_new_offset(self):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': True}}
+        for at, where, skipped in ((29, {'to': 'latest'}, 280), (14, {'to': 'latest'}, 240),
+                                   (14, {'by': '8s'}, 80)):
+            faults = [fault(2, 'stop', 'broker(2)', 15), fault(10, 'leave', 'members(g)', 22),
+                      fault(15, 'crash', 'broker(1)'),
+                      fault(at, 'reset offsets', {'group': 'g', 'topic': 't'} | where)]
+            result = run(topics=[topic], clients=[producer(rate='20/s'), member()], faults=faults)
+            self.assertEqual(result['violations'], [])
+            self.assertAlmostEqual(result['counts']['skipped'], skipped, delta=3)
+
     def test_mistakes_are_named(self):
         for where, words in (({'group': 'g'}, 'either "topic" or "partition"'),
                              ({'group': 'g', 'topic': 't', 'to': 'latest', 'by': '1s'}, 'together'),
-                             ({'group': 'app', 'topic': 'in'}, 'it has a copier')):
+                             ({'group': 'app', 'topic': 'in'}, 'it has a copier'),
+                             ({'group': 'g', 'topic': 'out', 'to': 'latest'}, 'count as lost')):
             done = call(['scenario', 'validate'], {
                 'topics': [{'name': name} for name in ('t', 'in', 'out')],
                 'clients': [member(), copier()], 'faults': [fault(1, 'reset offsets', where)]})

@@ -42,6 +42,41 @@ std::vector<NodeId> final_replicas(const Injection& in, const TopicPartition& na
   return replicas;
 }
 
+// Null unless the partition exists and its leader runs.
+const server::ServerNode* leader_of(const metadata::Topic* topic, PartitionIndex index,
+                                    const world::World& world) {
+  const metadata::Partition* partition = topic == nullptr ? nullptr : topic->partition(index);
+  for (NodeIndex node(0); partition != nullptr && node.value() < world.size(); node = node.next()) {
+    const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
+    if (server != nullptr && server->replicas() != nullptr &&
+        partition->leader == world.node_id(node))
+      return server;
+  }
+  return nullptr;
+}
+
+const replica::Partition* leading_replica(const metadata::Topic* topic, PartitionIndex index,
+                                          const world::World& world) {
+  const server::ServerNode* server = leader_of(topic, index, world);
+  return server == nullptr ? nullptr : server->replicas()->find({topic->id, index});
+}
+
+// Null unless a coordinator has some.
+const logarium::group::OffsetTable::Offsets* offsets_of(const std::string& id,
+                                                        const metadata::Image& image,
+                                                        const world::World& world) {
+  const metadata::Topic* topic = image.topic(std::string(logarium::group::kOffsetsTopic));
+  if (topic == nullptr) return nullptr;
+  const PartitionIndex home =
+      logarium::group::partition_for(id, static_cast<std::int32_t>(topic->partitions.size()));
+  const server::ServerNode* server = leader_of(topic, home, world);
+  if (server == nullptr || server->groups() == nullptr) return nullptr;
+  const auto shard = server->groups()->shards().find(home);
+  return shard == server->groups()->shards().end() || shard->second.loading()
+             ? nullptr
+             : shard->second.offsets().of(id);
+}
+
 }  // namespace
 
 TopicPartition partition_of(const std::string& text) {
@@ -116,14 +151,8 @@ bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::W
   const TopicPartition named = partition_of(partition);
   const metadata::Topic* topic = image.topic(named.topic);
   if (topic == nullptr || topic->partition(named.partition) == nullptr) return false;
-  for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
-    const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
-    if (server == nullptr || server->replicas() == nullptr ||
-        topic->partition(named.partition)->leader != world.node_id(node))
-      continue;
-    if (const replica::Partition* leader = server->replicas()->find({topic->id, named.partition}))
-      return leader->log_start() >= (before < 0 ? leader->log_end() : Offset(before));
-  }
+  if (const replica::Partition* leader = leading_replica(topic, named.partition, world))
+    return leader->log_start() >= (before < 0 ? leader->log_end() : Offset(before));
   return before == 0;
 }
 
@@ -147,18 +176,39 @@ void ResetOffsets::validate(const Validation& check) const {
   };
   if (std::ranges::any_of(check.model.clients, copies))
     check.refuse("group", "it has a copier, whose outputs cannot be judged after a reset");
+  const auto outputs = [this](const Client& client) {
+    return client.kind == ClientKind::kCopier && client.topic == topic_name();
+  };
+  if ((by || end == workload::LogEnd::kLatest) && std::ranges::any_of(check.model.clients, outputs))
+    check.refuse("", "it could skip a copier's outputs, whose inputs would then count as lost");
 }
 
 bool ResetOffsets::apply(Injection& in) const {
   const Watch& watch = in.situation.watch;
-  const std::string name = partition.empty() ? topic : partition_of(partition).topic;
+  const std::string name = topic_name();
   std::vector<PartitionIndex> chosen;
   for (PartitionIndex index(0); watch.find(name, index.value()) != nullptr; index = index.next()) {
-    if (partition.empty() || partition_of(partition).partition == index) chosen.push_back(index);
+    if (covers(index)) chosen.push_back(index);
   }
   const auto back = by ? std::optional(by->duration()) : std::nullopt;
   return !chosen.empty() && in.backend.call(workload::reset_offsets(group, name, chosen, end, back),
                                             "offsets " + group);
+}
+
+bool ResetOffsets::changes_nothing(const metadata::Image& image, const world::World& world) const {
+  const auto* offsets = offsets_of(group, image, world);
+  const metadata::Topic* read = image.topic(topic_name());
+  if (by || offsets == nullptr || read == nullptr) return false;
+  for (PartitionIndex index(0); read->partition(index) != nullptr; index = index.next()) {
+    if (!covers(index)) continue;
+    const replica::Partition* leader = leading_replica(read, index, world);
+    const auto stored = offsets->find({read->name, index});
+    if (leader == nullptr || stored == offsets->end() || !stored->second.latest ||
+        Offset(stored->second.latest->offset) !=
+            (end == workload::LogEnd::kEarliest ? leader->log_start() : leader->log_end()))
+      return false;
+  }
+  return true;
 }
 
 void CreateTopic::validate(const Validation& check) const {

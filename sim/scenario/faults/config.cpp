@@ -7,6 +7,7 @@
 
 #include "engine/config/dynamic_config.hpp"
 #include "engine/config/group_config.hpp"
+#include "engine/config/value_text.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -66,7 +67,11 @@ void ConfigChange::validate(const Validation& check) const {
     check.refuse("", R"(this needs "config" or "delete")");
   for (std::size_t i = 0; i < deleted.size(); ++i) {
     const std::string key = Validation::item("delete", i);
-    if (!has_config(kind(), deleted[i])) check.refuse(key, config_problem(kind(), deleted[i], ""));
+    if (deleted[i].find(',') != std::string::npos) {
+      check.refuse(key, R"(write several names as a list: ["a", "b"])");
+    } else if (!has_config(kind(), deleted[i])) {
+      check.refuse(key, config_problem(kind(), deleted[i], ""));
+    }
     if (config.contains(deleted[i])) check.refuse(key, R"(it is also in "config")");
   }
 }
@@ -125,6 +130,17 @@ bool ChangeBrokerConfig::changes_none_of(const std::vector<NodeIndex>& brokers,
   return std::ranges::all_of(brokers, [&](NodeIndex node) {
     return keeps(broker_resource(world.node_id(node)), image, world);
   });
+}
+
+bool ChangeGroupConfig::is_classic(const Model& model) const {
+  bool any = false;
+  for (const Client& client : model.clients) {
+    if (client.group != group) continue;
+    const auto given = client.config.find("group.protocol");
+    if (given != client.config.end() && lower_case(given->second.text) != "classic") return false;
+    any = true;
+  }
+  return any;
 }
 
 std::vector<const ConfigMap*> changed_configs(const Model& model, ConfigKind kind) {

@@ -89,6 +89,8 @@ struct ChangeGroupConfig final : Described<ChangeGroupConfig, ConfigChange> {
     check.names.group(group, check.path("group"), check.findings);
     ConfigChange::validate(check);
   }
+  // Whether the group has simulated members, and none of them may use KIP-848.
+  [[nodiscard]] bool is_classic(const Model& model) const;
 };
 
 // The configs that faults of this kind set.

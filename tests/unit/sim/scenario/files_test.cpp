@@ -188,7 +188,8 @@ TEST_CASE("scenarios/schema.json is what the model says") {
 }
 
 TEST_CASE("every snippet of docs/reference/faults.md reads") {
-  const std::vector<std::string> all = snippets(text_of_file("docs/reference/faults.md"));
+  const std::vector<std::string> all = snippets(text_of_file("docs/reference/faults.md") +
+                                                text_of_file("docs/reference/admin-operations.md"));
   REQUIRE(all.size() >= 5);
   for (const std::string& text : all) {
     INFO(text);
@@ -198,7 +199,8 @@ TEST_CASE("every snippet of docs/reference/faults.md reads") {
 
 TEST_CASE("the snippets of docs/reference/faults.md show every action once at least") {
   std::set<std::string_view> shown;
-  for (const std::string& text : snippets(text_of_file("docs/reference/faults.md"))) {
+  for (const std::string& text : snippets(text_of_file("docs/reference/faults.md") +
+                                          text_of_file("docs/reference/admin-operations.md"))) {
     for (const Fault& fault : read(text, "snippet").model.faults)
       shown.insert(fault.action.descriptor().name);
   }
