@@ -82,8 +82,10 @@ void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& reco
   const PartitionState& partition = *state.find(ref);
   std::erase_if(records, [&](const auto& record) {
     const auto outcome = state.transactions().outcome_at(partition, record.first);
-    if (outcome == note::TransactionOutcome::kAborted) return true;
-    if (outcome == note::TransactionOutcome::kCommitted) return false;
+    // After a loss a replica may still have other records there than the committed log.
+    if (outcome != note::TransactionOutcome::kUnknown &&
+        (markers.empty() || !partition.rewritten(record.first)))
+      return outcome == note::TransactionOutcome::kAborted;
     const auto marker = markers.lower_bound({record.second.transaction, record.first});
     return marker != markers.end() && marker->first.first == record.second.transaction &&
            !marker->second.commits;
@@ -160,6 +162,7 @@ class CleanedSegments {
   using Outcome = note::TransactionOutcome;
 
   [[nodiscard]] Outcome outcome_at(Offset offset) const {
+    if (state_.transactions().active() && partition_.rewritten(offset)) return Outcome::kUnknown;
     return state_.transactions().outcome_at(partition_, offset);
   }
   // A follower's high watermark falls with a new leader's, also during a pass of its cleaner.

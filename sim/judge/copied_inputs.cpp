@@ -24,14 +24,17 @@ class CopiedInputs {
         state_(run.suite().state()),
         group_(state_.groups().find(group_ref(group))) {}
 
-  void count(const UidSet& outputs, Copied& out) {
+  void count(const UidSet& outputs, OutputCounts* shared, Copied& out) {
     for (const NodeIndex node : copiers_) add_outputs(*run_.world().application(node), outputs);
     for (const NodeIndex node : copiers_) add_given(node);
     add_not_given(run_.world().application(copiers_.front())->copy_history()->from, out);
     for (const auto& [uid, input] : inputs_) {
       const bool passed = input.passed || (input.behind && !input.in_hand);
       if (input.outputs == 0 && !input.superseded) ++(passed ? out.lost : out.pending);
-      if (input.outputs > 1) ++out.doubled;
+      std::int32_t before = 0;
+      if (shared != nullptr) before = ((*shared)[uid] += input.outputs) - input.outputs;
+      if (before <= 1 && before + input.outputs > 1) ++out.doubled;
+      if (input.aborted && input.outputs > 0) ++out.aborted;
       if (outputs_removed_ && input.outputs <= 1 && input.attempts > 1) ++out.possibly_doubled;
     }
   }
@@ -43,6 +46,7 @@ class CopiedInputs {
     bool in_hand = false;     // a copier may still be working on it
     bool superseded = false;  // compaction removed it before the copier could read it again
     bool copied = false;      // the copier took an output for delivered
+    bool aborted = false;
     std::int32_t outputs = 0;
     std::int32_t attempts = 0;  // outputs that may be stored and committed
   };
@@ -127,12 +131,16 @@ class CopiedInputs {
       const Offset position = position_in(partition);
       const bool in_hand = poll.poll == own.polls().back().poll &&
                            std::ranges::count(copier.group_history()->abandoned(), poll.poll) == 0;
+      const bool aborted = !partition.rewritten(poll.from) &&
+                           state_.transactions().outcome_at(partition, poll.from) ==
+                               note::TransactionOutcome::kAborted;
       const bool destroyed = compacted_without_key(partition, poll.from);
       for (std::uint32_t i = 0; i < poll.records; ++i) {
         const workload::Uid uid = own.uids()[poll.first_uid + i];
         Input& input = inputs_[uid];
         input.passed |= partition.deleted || poll.from + i < passed;
         input.behind |= poll.from + i < position;
+        input.aborted = aborted;
         input.in_hand |= in_hand;
         input.superseded = retries && !destroyed && input.outputs == 0 && !input.copied &&
                            !partition.deleted && poll.from >= partition.ghost_start &&
@@ -234,8 +242,8 @@ class CopiedInputs {
 }  // namespace
 
 void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers, const UidSet& outputs,
-                  Copied& out) {
-  CopiedInputs(run, out.group, copiers).count(outputs, out);
+                  OutputCounts* shared, Copied& out) {
+  CopiedInputs(run, out.group, copiers).count(outputs, shared, out);
 }
 
 }  // namespace logarium::run

@@ -285,6 +285,12 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_unstored_sends(outcome);
   add_refused_batches(outcome, run, evidence);
   add_expired_producers(outcome);
+  if (const std::int64_t missed = run.suite().findings().missed_deletions(); missed > 0) {
+    outcome.remarks.push_back(
+        fmt::format("missed deletions: {}; consumers keep the values of keys whose tombstones "
+                    "compaction removed before they were read (delete.retention.ms)",
+                    missed));
+  }
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {
     if (one.by_totals)

@@ -131,6 +131,13 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   if (flush) return flush;
   Advice advice = larger("batch.size", kClient, config.batch_size, ProducerConfig().batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
+  // A buffer that is full already must hold the larger batches of all requests in flight.
+  if (node->buffer_is_full()) {
+    const auto partitions = std::ssize(history_.partitions_of(history_.writers()[id].topic));
+    advice.other =
+        std::min(advice.other, config.buffer_memory / std::max<std::int64_t>(partitions, 1) /
+                                   config.max_in_flight_requests_per_connection);
+  }
   // Batches above max.message.bytes would be refused and split.
   if (auto* led = leader ? checkers::partition_at(scene_.world, partition.ref, *leader) : nullptr) {
     const std::int64_t most = led->log().identity().config->max_message_bytes;
@@ -214,6 +221,14 @@ std::optional<Cause> Blame::poll_limit(NodeIndex client) const {
 
 Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
   const std::optional<NodeIndex> client = owner_of(history_.readers()[id], ref);
+  // The next fetch travels while the application works.
+  if (const auto* member = client ? member_application(*client) : nullptr;
+      member != nullptr && cause.why == Why::kSlowNetwork && !cause.peer &&
+      cause.step == Cause::Step::kRecords) {
+    const auto& [all, between_polls, work, polls, records] = member->time_use();
+    if (work * 4 > all * 3 && member->poll_gap(scene_.world.clock(*client).monotonic) > Duration{})
+      return {Why::kBusy};
+  }
   // A broker holds no fetch while it has records, so the reader waits for one on its way.
   const bool fetches = cause.why == Why::kFetchWait && cause.advice.setting.empty();
   if (!client || consumer_config(*client) == nullptr || (cause.why != Why::kBusy && !fetches))

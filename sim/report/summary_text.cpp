@@ -168,11 +168,14 @@ std::vector<std::string> records_lines(const Outcome& outcome) {
   }
   if (!transactions.text().empty()) out.push_back("transactions: " + transactions.text());
   for (const Copied& one : outcome.copied) {
-    out.push_back(fmt::format("copied to {}: {}", one.topic,
+    const bool shares = std::ranges::count(outcome.copied, one.topic, &Copied::topic) > 1;
+    out.push_back(fmt::format("copied to {}{}: {}", one.topic,
+                              shares ? " by group " + printable(one.group) : "",
                               Figures()
                                   .always(one.lost, "inputs lost")
                                   .if_any(one.possibly_lost, "more possibly lost")
                                   .always(one.doubled, "doubled")
+                                  .if_any(one.aborted, "from aborted transactions")
                                   .if_any(one.pending, "pending")
                                   .text()));
   }

@@ -58,10 +58,15 @@ void add_min_isr(const Model& model, std::vector<std::string>& out) {
     if (!wanted || *wanted <= replicas) continue;
     const auto has_more = [replicas](const auto& placed) { return std::ssize(placed) > replicas; };
     const bool uneven = std::ranges::any_of(topic.assignment, has_more);
+    const bool grows = std::ranges::any_of(model.faults, [&](const Fault& fault) {
+      const auto* move = fault.action.as<faults::Reassign>();
+      return move != nullptr && has_more(move->replicas) &&
+             faults::partition_of(move->partition).topic == topic.name;
+    });
     out.push_back(fmt::format(
-        "min.insync.replicas={} is capped at {} for {}{}, {} replication factor (as in Kafka)",
+        "min.insync.replicas={} is capped at {} for {}{}, {} replication factor (as in Kafka){}",
         *wanted, replicas, uneven ? "some partitions of " : "", printable(topic.name),
-        uneven ? "their" : "its"));
+        uneven ? "their" : "its", grows ? ", until a reassignment adds replicas" : ""));
   }
 }
 
@@ -408,6 +413,37 @@ std::set<std::string> unused_properties(const Model& model) {
   return out;
 }
 
+// Kafka's consumers and followers ask for 64 KiB of socket buffer, which Linux doubles.
+void add_tcp_window(const Model& model, std::vector<std::string>& out) {
+  constexpr double kWindowBytes = 128 << 10;
+  const auto of_controllers = [](const std::vector<std::string>& side) {
+    return !side.empty() &&
+           std::ranges::all_of(side, [](const auto& one) { return one.starts_with("controller"); });
+  };
+  std::int64_t latency = model.network.latency.least();
+  for (const Link& link : model.network.links) {
+    if (!of_controllers(link.from) && !of_controllers(link.to))
+      latency = std::max(latency, link.latency.least());
+  }
+  std::map<std::string, double> bytes_per_s;
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kProducer) continue;
+    bytes_per_s[client.topic] += static_cast<double>(client.rate.least()) / 3600 *
+                                 static_cast<double>(client.value_size.least());
+  }
+  for (const Topic& topic : model.topics) {
+    const std::int64_t leaders =
+        std::min(topic.partitions.greatest(), model.cluster.brokers.greatest());
+    if (bytes_per_s[topic.name] * 2e-9 * static_cast<double>(latency) <=
+        kWindowBytes * static_cast<double>(leaders))
+      continue;
+    return out.push_back(
+        fmt::format("TCP windows are not simulated; at a latency of {}, Kafka's default socket "
+                    "buffers (receive.buffer.bytes) may not carry the load of {}",
+                    unit_words(Unit::kDuration, latency), printable(topic.name)));
+  }
+}
+
 void add_unread_changes(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const auto* of_broker = fault.action.as<faults::ChangeBrokerConfig>();
@@ -465,6 +501,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_configs_of_controllers(model.cluster, out);
   add_flush_interval(model, out);
   add_unread_changes(model, out);
+  add_tcp_window(model, out);
   add_cuts(model, out);
   add_late_faults(model, out);
   add_empty_selections(model, out);

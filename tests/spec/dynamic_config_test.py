@@ -97,11 +97,11 @@ class Groups(Case):
         self.assertIn('must be at least group.consumer.min.session.timeout.ms', str(result))
 
     def test_a_session_keeps_the_timeout_of_its_last_heartbeat(self):
-        result = self.crash(fault(11, GROUP, {'group': 'g', 'config': {SESSION: '10s'}}),
+        result = self.crash(fault(11, GROUP, {'group': 'g', 'config': {SESSION: '25s'}}),
                             fault(21, GROUP, {'group': 'g', 'delete': SESSION}),
                             config={'group.consumer.min.session.timeout.ms': 6000})
         self.assertEqual(result['verdict'], 'pass', result['violations'])
-        self.wait(result, 'without_reads', 5, 16, 'member died', SESSION)
+        self.wait(result, 'without_reads', 20, 31, 'member died', SESSION)
         late = self.crash(fault(22, GROUP, {'group': 'g', 'config': {SESSION: '60s'}}))
         self.wait(late, 'without_reads', 40, 51, 'member died', 'group.' + SESSION)
 

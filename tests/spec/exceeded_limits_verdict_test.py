@@ -92,6 +92,14 @@ class FailingCommits(Case):
             self.assertFalse(self.goes_on(chaos(30, event, **limited(1000, partitions))), event)
 
 
+class StaticMembers(Case):
+    def test_one_that_runs_again_has_not_stopped(self):
+        error = {'api': 'JoinGroup', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}
+        result = chaos(45, fault(10, 'stop', 'members(g)', 10), fault(19, 'error code', error, 20),
+                       clients=[producer(rate='10/s'), member(static=True)])
+        self.assertGreater(lasted(result, 'reads', 'COORDINATOR_LOAD_IN_PROGRESS'), 15)
+
+
 class LargeBatches(Case):
     def write(self, config):
         writer = producer(rate='200/s', keys={'uniform': [0, 999]},

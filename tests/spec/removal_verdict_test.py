@@ -34,8 +34,28 @@ class KeylessRecords(Case):
         for reader in member(), member(start='45s'):
             self.assertEqual(self.switched(reader)['counts']['skipped'], 0)
 
+    def test_records_that_only_followers_have_removed_are_pending(self):
+        change = {'target': 'follower(t-0)', 'config': {'log.cleanup.policy': 'compact'}}
+        result = run(cluster={'config': {'log.cleaner.backoff.ms': 1000, 'log.roll.ms': 1000}},
+                     clients=[producer(rate='10/s'), member()],
+                     faults=[fault(10, 'leave', 'members(g)'),
+                             fault(15, 'change broker config', change)])
+        self.assertEqual((result['counts']['skipped'], reader_in(result)['pending']), (0, 300))
+
 
 class InternalTopics(Case):
+    def test_a_removal_of_state_that_was_written_again_adds_nothing_to_a_later_loss(self):
+        config = {'cleanup.policy': 'compact,delete', 'unclean.leader.election.enable': True}
+        faults = [fault(6, 'delete records', '__consumer_offsets-0'),
+                  fault(8, 'restart', 'members(g)'), fault(20, 'stop', 'broker(2)', 11),
+                  fault(25, 'leave', 'members(g)', 20), fault(30, 'crash', 'broker(1)')]
+        result = run(topics=[{'name': 't', 'assignment': [[3]]},
+                             {'name': '__consumer_offsets', 'assignment': [[1, 2]],
+                              'config': config}], duration='90s', faults=faults,
+                     clients=[producer(rate='10/s'), member(commit='after processing')])
+        self.assertAlmostEqual(result['counts']['lost'], 50, delta=1)
+        self.assertNotIn('a DeleteRecords request', str(result))
+
     def removals(self, topic, reader, *faults, **more):
         """Yields the words for each way to remove the topic's records, and its run."""
         for words, config, own in (
