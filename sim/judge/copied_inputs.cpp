@@ -24,16 +24,14 @@ class CopiedInputs {
         state_(run.suite().state()),
         group_(state_.groups().find(group_ref(group))) {}
 
-  void count(const UidSet& outputs, OutputCounts* shared, Copied& out) {
+  void count(const UidSet& outputs, Copied& out) {
     for (const NodeIndex node : copiers_) add_outputs(*run_.world().application(node), outputs);
     for (const NodeIndex node : copiers_) add_given(node);
     add_not_given(run_.world().application(copiers_.front())->copy_history()->from, out);
     for (const auto& [uid, input] : inputs_) {
       const bool passed = input.passed || (input.behind && !input.in_hand);
       if (input.outputs == 0 && !input.superseded) ++(passed ? out.lost : out.pending);
-      std::int32_t before = 0;
-      if (shared != nullptr) before = ((*shared)[uid] += input.outputs) - input.outputs;
-      if (before <= 1 && before + input.outputs > 1) ++out.doubled;
+      if (input.outputs > 1) ++out.doubled;
       if (input.aborted && input.outputs > 0) ++out.aborted;
       if (outputs_removed_ && input.outputs <= 1 && input.attempts > 1) ++out.possibly_doubled;
     }
@@ -242,8 +240,8 @@ class CopiedInputs {
 }  // namespace
 
 void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers, const UidSet& outputs,
-                  OutputCounts* shared, Copied& out) {
-  CopiedInputs(run, out.group, copiers).count(outputs, shared, out);
+                  Copied& out) {
+  CopiedInputs(run, out.group, copiers).count(outputs, out);
 }
 
 }  // namespace logarium::run

@@ -147,7 +147,6 @@ ValuesRead values_read(const Run& run) {
 
 std::vector<Copied> copied_in(const Run& run) {
   std::vector<Copied> out;
-  std::map<std::string, OutputCounts> shared;
   for (const auto& [group, members] : run.driver().roster().members) {
     const workload::CopyHistory* copies = run.world().application(members.front())->copy_history();
     if (copies == nullptr) continue;
@@ -157,11 +156,7 @@ std::vector<Copied> copied_in(const Run& run) {
     const auto outputs = read_by(run, audits);
     if (!outputs) continue;
     Copied& copied = out.emplace_back(Copied{group, copies->to});
-    const bool shares = std::ranges::any_of(run.plan().model.clients, [&](const auto& other) {
-      return other.kind == scenario::ClientKind::kCopier && other.topic == copied.topic &&
-             other.group != copied.group;
-    });
-    count_inputs(run, members, *outputs, shares ? &shared[copied.topic] : nullptr, copied);
+    count_inputs(run, members, *outputs, copied);
     copied.unread = unread_by(run, copies->to, audits);
     const std::int64_t unseen = std::min(copied.lost, copied.unread);
     copied.lost -= unseen;

@@ -221,12 +221,13 @@ std::optional<Cause> Blame::poll_limit(NodeIndex client) const {
 
 Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
   const std::optional<NodeIndex> client = owner_of(history_.readers()[id], ref);
-  // The next fetch travels while the application works.
+  // The next fetch travels while the application works. The link is no limit if polls hardly wait.
   if (const auto* member = client ? member_application(*client) : nullptr;
       member != nullptr && cause.why == Why::kSlowNetwork && !cause.peer &&
       cause.step == Cause::Step::kRecords) {
     const auto& [all, between_polls, work, polls, records] = member->time_use();
-    if (work * 4 > all * 3 && member->poll_gap(scene_.world.clock(*client).monotonic) > Duration{})
+    if (work * 4 > all * 3 && between_polls * 20 > all * 19 &&
+        member->poll_gap(scene_.world.clock(*client).monotonic) > Duration{})
       return {Why::kBusy};
   }
   // A broker holds no fetch while it has records, so the reader waits for one on its way.

@@ -444,6 +444,20 @@ void add_tcp_window(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+void add_shared_outputs(const Model& model, std::vector<std::string>& out) {
+  std::map<std::pair<std::vector<std::string>, std::string>, std::string> groups;
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kCopier) continue;
+    const std::string& first =
+        groups.try_emplace({client.topics, client.topic}, client.group).first->second;
+    if (first == client.group) continue;
+    out.push_back(
+        printable(fmt::format("groups {} and {} copy the same inputs to {}, and inputs doubled "
+                              "counts within each group; expect.outputs counts across them",
+                              first, client.group, client.topic)));
+  }
+}
+
 void add_unread_changes(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const auto* of_broker = fault.action.as<faults::ChangeBrokerConfig>();
@@ -502,6 +516,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_flush_interval(model, out);
   add_unread_changes(model, out);
   add_tcp_window(model, out);
+  add_shared_outputs(model, out);
   add_cuts(model, out);
   add_late_faults(model, out);
   add_empty_selections(model, out);

@@ -301,7 +301,9 @@ class Setter {
     const ConfigEntry* of_topic = find_topic_config(setting_.name);
     for (Fault& fault : model_.faults) {
       auto* change = fault.action.as<faults::ConfigChange>();
-      if (change == nullptr) continue;
+      if (change == nullptr ||
+          (!setting_.of.empty() && faults::topic_of(fault.action) != setting_.of))
+        continue;
       const std::string& name = of_topic == nullptr                    ? setting_.name
                                 : change->kind() == ConfigKind::kTopic ? of_topic->name
                                                                        : of_topic->server_name;

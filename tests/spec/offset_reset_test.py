@@ -4,7 +4,7 @@
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import Case, call, copier, member, producer, reader_in, run
+from verdict_test import COMMITTED, Case, call, copier, member, producer, reader_in, run
 
 
 def reset(where, *faults, how='leave', partitions=1, **reader):
@@ -77,7 +77,8 @@ class OffsetReset(Case):
                              ({'group': 'g', 'topic': 'out', 'to': 'latest'}, 'count as lost')):
             done = call(['scenario', 'validate'], {
                 'topics': [{'name': name} for name in ('t', 'in', 'out')],
-                'clients': [member(), copier()], 'faults': [fault(1, 'reset offsets', where)]})
+                'clients': [member(topics=['t', 'out'], config=COMMITTED), copier()],
+                'faults': [fault(1, 'reset offsets', where)]})
             self.assertIn(words, done.stdout + done.stderr)
 
 

@@ -23,10 +23,10 @@ class Pipelines(Case):
                             copier(name='a', group='a', **{'from': 't', 'to': 'u'}, **first),
                             copier(name='b', group='b', **second)]}
 
-    def test_two_groups_double_their_inputs_only_in_one_topic(self):
-        for to, doubled in ('u', 200), ('v', 0):
-            result = run(**self.stages({}, {'from': 't', 'to': to}))
-            self.assertEqual(result['counts']['inputs doubled'], doubled)
+    def test_two_groups_that_copy_to_one_topic_get_a_note(self):
+        for to, noted in ('u', True), ('v', False):
+            report = text(**self.stages({}, {'from': 't', 'to': to}))
+            self.assertEqual('groups a and b copy the same inputs' in report, noted)
 
     def test_copies_of_aborted_records_are_reported(self):
         second = {'from': 'u', 'to': 'v'}
@@ -40,7 +40,7 @@ class Pipelines(Case):
 
 class DistantClients(Case):
     def test_the_link_is_blamed_only_if_the_application_waits_for_it(self):
-        for work, size, share in ('400ms', 600, 1), ('1ms', 300, 0):
+        for work, size, share in ('400ms', 600, 1), ('1ms', 300, 0), ('160ms', 300, 0):
             reader = member(name='c', processing={'per poll': work},
                             config={'max.partition.fetch.bytes': size})
             result = run(network=FAR, clients=[producer(rate='20/s'), reader], phases=PHASES)

@@ -10,6 +10,7 @@
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/scenario/check_faults.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/world/world.hpp"
 
@@ -179,7 +180,12 @@ void ResetOffsets::validate(const Validation& check) const {
   const auto outputs = [this](const Client& client) {
     return client.kind == ClientKind::kCopier && client.topic == topic_name();
   };
-  if ((by || end == workload::LogEnd::kLatest) && std::ranges::any_of(check.model.clients, outputs))
+  const auto is_auditor = [&](const Client& client) {
+    return client.group == group && audits(check.model, client, topic_name());
+  };
+  if ((by || end == workload::LogEnd::kLatest) &&
+      std::ranges::any_of(check.model.clients, outputs) &&
+      std::ranges::any_of(check.model.clients, is_auditor))
     check.refuse("", "it could skip a copier's outputs, whose inputs would then count as lost");
 }
 
@@ -198,14 +204,14 @@ bool ResetOffsets::apply(Injection& in) const {
 bool ResetOffsets::changes_nothing(const metadata::Image& image, const world::World& world) const {
   const auto* offsets = offsets_of(group, image, world);
   const metadata::Topic* read = image.topic(topic_name());
-  if (by || offsets == nullptr || read == nullptr) return false;
+  // The end of a log may move before the request is answered.
+  if (by || end == workload::LogEnd::kLatest || offsets == nullptr || read == nullptr) return false;
   for (PartitionIndex index(0); read->partition(index) != nullptr; index = index.next()) {
     if (!covers(index)) continue;
     const replica::Partition* leader = leading_replica(read, index, world);
     const auto stored = offsets->find({read->name, index});
     if (leader == nullptr || stored == offsets->end() || !stored->second.latest ||
-        Offset(stored->second.latest->offset) !=
-            (end == workload::LogEnd::kEarliest ? leader->log_start() : leader->log_end()))
+        Offset(stored->second.latest->offset) != leader->log_start())
       return false;
   }
   return true;
