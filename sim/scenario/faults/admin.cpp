@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
@@ -69,7 +70,7 @@ const logarium::group::OffsetTable::Offsets* offsets_of(const std::string& id,
   const metadata::Topic* topic = image.topic(std::string(logarium::group::kOffsetsTopic));
   if (topic == nullptr) return nullptr;
   const PartitionIndex home =
-      logarium::group::partition_for(id, static_cast<std::int32_t>(topic->partitions.size()));
+      coordinator::partition_for(id, static_cast<std::int32_t>(topic->partitions.size()));
   const server::ServerNode* server = leader_of(topic, home, world);
   if (server == nullptr || server->groups() == nullptr) return nullptr;
   const auto shard = server->groups()->shards().find(home);
