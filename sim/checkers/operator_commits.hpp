@@ -24,7 +24,7 @@ class OperatorCommits {
  private:
   struct Reset {
     Move move;
-    // Between these events the members' offset stood still.
+    // Between these events the members' offset did not change.
     std::uint64_t since = 0, until = UINT64_MAX;
   };
   struct Partition {
