@@ -39,6 +39,8 @@ enum class FileOpKind : std::uint8_t {
 
 struct FileOp {
   FileOpKind kind = FileOpKind::kSync;
+  // A write of a batch that a follower has fetched. Kafka writes all batches of a fetch at once.
+  bool fetched = false;
   IoId id;
   Cookie cookie;
   FileId file;

@@ -132,6 +132,7 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   op.file = segment.file;
   op.position = position;
   op.after = barrier_;
+  op.fetched = role == note::Role::kFollower;
   op.bytes = batch.to_file();
   if (hashed) op.body_hash = batch.content();
   if (flushes) {

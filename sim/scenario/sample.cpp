@@ -564,9 +564,9 @@ world::DiskOptions::WriteWeight write_weight(const Model& model) {
     const auto rate = static_cast<double>(client.rate.value());
     const double usual = rate / std::min(1 + joining, batching.capacity);
     exact += usual;
-    // Only acks=all lets every replica's disk hold a producer back.
+    // No disk holds a producer with acks=0 back.
     const auto acks = values_of(client.config, ConfigKind::kProducer, "acks");
-    full += acks.empty() || acks.front() < 0 ? rate / batching.capacity : usual;
+    full += acks.empty() || acks.front() != 0 ? rate / batching.capacity : usual;
     const double batches = rate / std::min(factor + joining, std::max(factor, batching.capacity));
     sampled += batches;
     const auto replicas =

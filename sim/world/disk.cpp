@@ -11,6 +11,8 @@ namespace {
 // Quicker syncs may complete in the instant of a crash, so that sweeps reach the states between
 // them.
 constexpr Duration kSlowSync = milliseconds(20);
+// What each further batch of a fetch adds to the write.
+constexpr Duration kPerFetchedBatch = microseconds(10);
 
 // Time for so many bytes at so many per second (0: at once).
 Duration transfer(std::int64_t bytes, std::int64_t bytes_per_second) {
@@ -90,16 +92,25 @@ std::int64_t Disk::writes_for(Duration latency) {
   return writes;
 }
 
-Duration Disk::duration_of(const FileOp& op, Running& running) {
+// A follower fetches again only when its writes are done, so those that follow each other without a
+// pause are of one fetch. They share one latency, and so do those that a sampled batch stands for.
+Duration Disk::latency_of_write(const FileOp& op, Running& running, Instant now) {
+  const Duration latency = options_.write_latency.draw(random_);
+  if (op.fetched && fetched_to_ == op.file && last_end_ == now) {
+    running.stands_for = 0;
+    return slowed() ? Duration{} : std::min(latency, kPerFetchedBatch);
+  }
+  if (!op.fetched && weight_of(op.file) > 1) running.stands_for = writes_for(latency);
+  return latency * running.stands_for;
+}
+
+Duration Disk::duration_of(const FileOp& op, Running& running, Instant now) {
   const std::int64_t weight = weight_of(op.file);
   running.stands_for = 1;
   switch (op.kind) {
-    case FileOpKind::kWrite: {
-      const Duration latency = options_.write_latency.draw(random_);
-      if (weight > 1) running.stands_for = writes_for(latency);
-      return latency * running.stands_for +
+    case FileOpKind::kWrite:
+      return latency_of_write(op, running, now) +
              transfer(op.bytes.size() * weight, options_.write_bytes_per_second);
-    }
     case FileOpKind::kRead:
       return options_.read_latency.draw(random_) +
              transfer(op.length * weight, options_.read_bytes_per_second);
@@ -201,7 +212,8 @@ Disk::Due Disk::run(Running& running, const FileOp& op, Instant now, FaultCounts
     const std::size_t slot = slot_of(op.file);
     if (slot < open_.size()) sync_length_ = files_.file(open_[slot].inode).size();
   }
-  running.work = multiplied(duration_of(op, running));
+  running.work = multiplied(duration_of(op, running, now));
+  if (!is_sync(op)) fetched_to_ = op.fetched ? std::optional(op.file) : std::nullopt;
   running.slowed_by.clear();
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskSlow) continue;

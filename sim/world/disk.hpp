@@ -111,7 +111,7 @@ class Disk {
     Due due;
     std::optional<IoId> aside;    // else it is the first of the queue
     Duration work;                // the last part of its time, to which the factors apply
-    std::int64_t stands_for = 1;  // so many operations of the exact run
+    std::int64_t stands_for = 1;  // so many operations of the exact run; 0: it continues a write
     std::vector<FaultId> slowed_by;
   };
 
@@ -138,7 +138,8 @@ class Disk {
   // How many writes of this latency a sampled one stands for.
   [[nodiscard]] std::int64_t writes_for(Duration latency);
   // How long the operation takes on a healthy disk.
-  [[nodiscard]] Duration duration_of(const FileOp& op, Running& running);
+  [[nodiscard]] Duration duration_of(const FileOp& op, Running& running, Instant now);
+  [[nodiscard]] Duration latency_of_write(const FileOp& op, Running& running, Instant now);
   void perform(FileOp& op, IoDone& done, FaultCounts& counts);
   void perform_sound(FileOp& op, IoDone& done, FaultCounts& counts);
   void perform_open(const FileOp& op, IoDone& done, FaultCounts& counts);
@@ -172,6 +173,7 @@ class Disk {
   Duration behind_;  // an estimate of the sampled writes that wait in producers and connections
   Instant busy_since_{0};  // of use while there are operations
   Instant last_end_{0};
+  std::optional<FileId> fetched_to_;  // of the last operation but syncs, if that was such a write
   Instant next_writeback_{0};
   std::vector<Rot> rotten_;
   std::uint32_t last_ticket_ = 0;

@@ -21,7 +21,7 @@ void DiskQueue::push(const FileOp& op) {
   }
   const auto& [machine, what, slot, value] = op.cookie;
   packed_.push_back({true, op.id, machine, what, slot, value, op.file, op.position, op.bytes.size(),
-                     op.after.has_value(), op.after.value_or(IoId{})});
+                     op.after.has_value(), op.after.value_or(IoId{}), op.fetched});
   written_.append(op.bytes);
   written_.pack();
 }
@@ -50,6 +50,7 @@ void DiskQueue::unpack_some() {
     write.id = one.id;
     write.cookie = {one.machine, one.what, one.slot, one.value};
     write.file = one.file;
+    write.fetched = one.fetched;
     write.after = one.overtakes ? std::optional(one.after) : std::nullopt;
     write.position = one.position;
     write.bytes.body = bytes.slice(at, static_cast<std::size_t>(one.bytes));

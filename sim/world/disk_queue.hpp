@@ -46,9 +46,10 @@ class DiskQueue {
     std::int64_t position = 0, bytes = 0;
     bool overtakes = false;
     IoId after;
+    bool fetched = false;
     static auto columns(auto& self) {
-      auto& [a, b, c, d, e, f, g, h, i, j, k] = self;
-      return std::tie(a, b, c, d, e, f, g, h, i, j, k);
+      auto& [a, b, c, d, e, f, g, h, i, j, k, l] = self;
+      return std::tie(a, b, c, d, e, f, g, h, i, j, k, l);
     }
   };
 

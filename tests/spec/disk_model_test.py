@@ -39,6 +39,14 @@ class Disks(unittest.TestCase):
     def test_the_end_of_a_factor_does_not_shorten_a_delay(self):
         self.assertAlmostEqual(outage(slow(5, 1, factor=1000), slow(5, 10, by='60s')), 10, delta=.2)
 
+    def test_a_follower_writes_what_it_has_fetched_at_once(self):
+        # Apache Kafka 4.4 with 200 ms for each write to a follower's segment: a median of 0.26 s.
+        counts = run(topics=[{'name': 't', 'assignment': [[2, 3, 1]]}], duration='60s',
+                     faults=[slow(0, 30, by='200ms')],
+                     clients=[producer(rate='200/s', records=5000, config={'acks': 1}),
+                              {'consumer': {'assign': 't'}}])['counts']
+        self.assertTrue(200 < counts['median end-to-end latency'] < 1000, counts)
+
     def test_a_stalled_disk_writes_nothing_back(self):
         self.assertEqual(lost(50, [slow(10, 41, by='600s')]), 150)
         self.assertEqual(lost(50, [slow(10, 30, by='600s')]), 0)

@@ -63,10 +63,10 @@ class PastErrors(Case):
 
 class Disks(Case):
     def test_a_followers_slow_disk_holds_the_high_watermark_back(self):
-        slow = {'at': '4s', 'for': '14s', 'disk slow': {'target': 'broker(2)', 'by': '20ms'}}
+        slow = {'at': '4s', 'for': '14s', 'disk slow': {'target': 'broker(2)', 'by': '2s'}}
         result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[slow],
                      clients=[producer(rate='1000/s', config={'acks': 1}), READER])
-        self.wait(result, 'without_replication', 12, 14.5, 'slow disk')
+        self.wait(result, 'without_replication', 12, 14.5, 'slow disk', 'replica.lag.time.max.ms')
 
     def test_the_delay_of_a_first_rebalance_is_not_blamed_on_a_busy_disk(self):
         result = run(topics=[{'name': 't', 'config': {'flush.messages': 1}}],

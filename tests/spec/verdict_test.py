@@ -217,10 +217,10 @@ class Waits(Case):
 
     def test_a_slow_disk_is_named(self):
         for target, by in (('leader(t-0)', '1200ms'), ('leader(t-0)', '3s'),
-                           ('follower(t-0)[0]', '2s')):
+                           ('follower(t-0)[0]', '2s'), ('follower(t-0)[0]', '10s')):
             result = run(clients=[producer()], faults=[
                 {'at': '5s', 'disk slow': {'target': target, 'by': by}, 'for': '30s'}])
-            setting = 'replica.lag.time.max.ms' if 'follower' in target else ''
+            setting = 'replica.lag.time.max.ms' if by == '10s' else ''
             cause = self.wait(result, 'without_writes', 8, 34, 'slow disk', setting)
             self.assertIn(cause['node'], result['timeline'][0]['what'])
             self.assertFalse(result['availability']['without_acks'][0]['stuck'])
