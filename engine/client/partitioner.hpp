@@ -25,6 +25,8 @@ class KeylessPartitioner {
   KeylessPartitioner() = default;
   explicit KeylessPartitioner(Kind kind) : kind_(kind) {}
 
+  [[nodiscard]] Kind kind() const { return kind_; }
+
   // Per partition the batches that wait to be sent; empty for one that is to be avoided.
   using Loads = std::span<const std::optional<std::uint32_t>>;
 

@@ -301,13 +301,31 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
   batch->full = after >= config_.batch_size && !lingers;
   const bool full = batch->full;
   if (full) list(c, slot);
-  if (!from.call->partition && (!record.key || config_.partitioner_ignore_keys)) {
-    using State = KeylessPartitioner::BatchState;
-    topics_[from.topic].partitioner.appended(after - before,
-                                             std::max<std::int64_t>(config_.batch_size, 1),
-                                             full ? State::kComplete : State::kFilling);
+  if (from.call->partition) return Admitted::kYes;
+  TopicState& state = topics_[from.topic];
+  const bool keyless = !record.key || config_.partitioner_ignore_keys;
+  const std::int64_t switch_bytes = std::max<std::int64_t>(config_.batch_size, 1);
+  using State = KeylessPartitioner::BatchState;
+  const State progress = full ? State::kComplete : State::kFilling;
+  if (keyless) state.partitioner.appended(after - before, switch_bytes, progress);
+  if (config_.record_weight > 1) {
+    const bool sticky = keyless && state.partitioner.kind() == KeylessPartitioner::Kind::kSticky;
+    connect_for_sample(c, state, *topic, sticky ? (after - before) / switch_bytes : INT64_MAX);
   }
   return Admitted::kYes;
+}
+
+// The records that a sampled one stands for go to so many partitions, so the exact run connects to
+// their leaders. It matters when one stops answering: a connect times out sooner than a request.
+void Producer::connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
+                                  std::int64_t partitions) const {
+  for (partitions = std::min(partitions, config_.record_weight);
+       partitions > 0 && state.connected < topic.partitions.size(); --partitions) {
+    const std::optional<NodeId> leader = topic.partitions[state.connected++].leader;
+    if (!leader) continue;
+    c.port.outbound.open(c.step(), rpc::Peer{*leader},
+                         milliseconds(config_.client.request_timeout_ms));
+  }
 }
 
 // The partition's last batch, if the record fits. Otherwise that batch is full, and this is null.

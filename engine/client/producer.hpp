@@ -83,6 +83,7 @@ class Producer {
     std::string name;
     KeylessPartitioner partitioner;
     std::vector<std::uint32_t> slots;  // index into partitions_ per partition, or kNoSlot
+    std::size_t connected = 0;         // partitions that connect_for_sample() has passed
     void describe(StateVisitor& v) const;
   };
   // A broker: the partitions that have something to send to it, in turn.
@@ -145,6 +146,8 @@ class Producer {
                                                      const protocol::NewRecord& record,
                                                      const TopicInfo& topic);
   void measure_loads(Instant now, const TopicState& state, const TopicInfo& topic);
+  void connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
+                          std::int64_t partitions) const;
   OutBatch* open_batch(Context& c, std::uint32_t slot, CommandId command, std::size_t record_bytes);
   OutBatch* batch_with_room(Context& c, std::uint32_t slot, const protocol::NewRecord& record);
   void refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);

@@ -116,10 +116,21 @@ class Sampling(unittest.TestCase):
         self.assertLess(sampled['counts']['longest write latency'], 4000)
         self.assertIn('a disk was slow', str(sampled['reasons']))
 
-    def test_slow_followers_hold_no_producer_with_acks_1_back(self):
+    def test_a_slow_follower_keeps_up(self):
         slow = {'at': '1s', 'disk slow': {'target': 'follower(t-0)', 'by': '30ms'}}
         model = scenario({'value size': '100B', 'config': {'acks': 1}}, faults=[slow])
-        self.assert_alike(model, {'longest unreplicated': 10_000})
+        for factor in 1, 10:
+            self.assertLess(self.outcome(model, factor)['counts']['longest unreplicated'], 500)
+
+    def test_a_producer_has_the_connections_of_the_exact_run(self):
+        # Without one it would notice the dead broker sooner than its reader, who then stalls.
+        model = scenario({'count': 8, 'keys': {'uniform': [0, 9999]}, 'value size': '100B'},
+                         {'count': 6}, cluster={'brokers': 6}, duration='90s',
+                         faults=[{'at': '8s', 'for': '40s', 'power loss': 'broker(1)'}])
+        model['topics'][0]['partitions'] = 12
+        model['phases'] = [{'chaos': '50s'}]
+        for factor in 1, 100:
+            self.assertLess(self.outcome(model, factor)['counts']['seconds without reads'], 3)
 
     def test_no_limit_passes_behind_a_bottleneck(self):
         for fault in ({'disk slow': {'target': 'brokers', 'by': '20ms'}},
