@@ -8,6 +8,7 @@
 #include "engine/base/note_list.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/names.hpp"
 
 namespace logarium::checkers {
@@ -413,6 +414,7 @@ struct ClusterState::Folder {
         if (!replica.open) partition.keep_last_leader(replica.id);
       }
       partition.changed = at.time;
+      partition.lost_before_deletion = loss_of_all_copies(partition, at);
     }
   }
   NodeState* broker(NodeId id) const {

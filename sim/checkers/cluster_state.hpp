@@ -260,6 +260,8 @@ struct PartitionState : cluster::Partition {
   Offset ghost_end;    // the highest high watermark of any legitimate leader
   std::uint64_t ghost_first_chain = 0;
   std::vector<GhostCut> cuts;
+  // Committed records that no replica held any more when the topic was deleted. It has no leader.
+  std::optional<GhostCut> lost_before_deletion;
   std::vector<ReplicaState> states;                 // in the order in which they showed up
   std::shared_ptr<const ReplicaState> kept_leader;  // see keep_last_leader()
   LeaderEpoch kept_office{-1};

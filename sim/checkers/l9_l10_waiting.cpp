@@ -128,6 +128,11 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
       // A target that does not run may keep a reassignment open for ever.
       if (node == nullptr || !node->up || node->fenced) return;
       since = std::max({since, node->started, node->registration_changed});
+      // A long log takes any time to copy. L3 reports a follower that keeps truncating.
+      const ReplicaState* target = partition.replica(id);
+      if (target != nullptr && !partition.in(partition.isr, id) &&
+          target->log_end < partition.ghost_end)
+        since = std::max(since, target->written);
     }
     if (!overdue(moment, since, bound)) return;
     const ReplicaState* leader = partition.replica(*placed->leader);

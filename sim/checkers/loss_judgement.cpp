@@ -91,6 +91,17 @@ std::string lost_data_text(std::size_t replicas) {
                      replicas == 1 ? "it" : "they");
 }
 
+// No min.insync.replicas helps if all replicas lose data.
+std::string too_many_text(const PartitionState& partition, const Failures& failures) {
+  const std::size_t factor = partition.replicas.size();
+  const bool all = factor > 1 && std::ranges::all_of(partition.replicas, [&](NodeId id) {
+                     return failures.hit.contains(id);
+                   });
+  return lost_data_text(failures.damaged.size()) + "; " +
+         (all ? fmt::format("replication factor {} tolerates the loss of {}", factor, factor - 1)
+              : protection_text(partition));
+}
+
 // Empty if there is none.
 std::string explanation_of(const ClusterState& state, const PartitionState& partition,
                            NodeId leader, const Failures& failures) {
@@ -114,7 +125,7 @@ std::string explanation_of(const ClusterState& state, const PartitionState& part
                        enabled || !partition.unclean_asked ? "unclean.leader.election.enable=true"
                                                            : "an operator's unclean election");
   }
-  if (too_many) return lost_data_text(failures.damaged.size()) + "; " + protection_text(partition);
+  if (too_many) return too_many_text(partition, failures);
   if (state.last_standing(partition) && failures.hit.contains(leader)) {
     return fmt::format(
         "{} lost data that it had stored, and led as the last member of the ISR; {} "
@@ -161,6 +172,27 @@ std::string inner_difference(const PartitionState& partition, const GhostCut& cu
   if (!own || own->content != last.content || own->leader_epoch != last.leader_epoch) return {};
   return fmt::format(" with a log that differs from the committed one at offset {}",
                      cut.from.value());
+}
+
+std::optional<GhostCut> loss_of_all_copies(const PartitionState& partition,
+                                           const ClusterState::At& at) {
+  // A broker may have deleted its replica before a controller reports the deletion.
+  const auto is_gone = [&partition](NodeId id) { return partition.replica(id) == nullptr; };
+  if (std::ranges::any_of(partition.replicas, is_gone)) return std::nullopt;
+  GhostCut cut;
+  cut.from = partition.ghost_start;
+  for (const ReplicaState& replica : partition.states)
+    cut.from = std::max(cut.from, replica.log_end);
+  const std::size_t first = entries_below(partition.ghost, cut.from);
+  if (cut.from >= partition.ghost_end || first == partition.ghost.size()) return std::nullopt;
+  cut.to = partition.ghost_end;
+  cut.event = at.event;
+  cut.time = at.time;
+  cut.oldest_write = partition.ghost[first].event;
+  Failures failures = failures_before(partition, cut);
+  if (std::ssize(failures.hit) < protected_copies(partition)) return std::nullopt;
+  cut.judgement = {true, too_many_text(partition, failures), std::move(failures.causes)};
+  return cut;
 }
 
 LossJudgement judge(const ClusterState& state, const PartitionState& partition,

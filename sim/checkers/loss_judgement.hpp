@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "sim/checkers/cluster_state.hpp"
@@ -13,6 +14,11 @@ namespace logarium::checkers {
 // anything else is a violation.
 [[nodiscard]] LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                                   const GhostCut& cut);
+
+// The committed records that faults have taken from every replica, although no leader has taken
+// office without them yet.
+[[nodiscard]] std::optional<GhostCut> loss_of_all_copies(const PartitionState& partition,
+                                                         const ClusterState::At& at);
 
 // "3 replicas".
 [[nodiscard]] std::string replicas_text(std::size_t count);

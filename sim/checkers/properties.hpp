@@ -100,7 +100,7 @@ inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap between its segments, its indexes and leader epochs agree with their "
     "batches, and it uses its topic's current configs. Its files end with its last batch, which "
-    "has the same CRC on all replicas."};
+    "has the same CRC on all replicas. Its checkpoints of epochs and of the cleaner are true."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases. A "
@@ -180,7 +180,8 @@ inline constexpr Property kFencedForCause{
 inline constexpr Property kOffsetsExpireByRule{
     "G10", "offsets expire only when Kafka's rules allow",
     "No offset expires while a member subscribes to its topic, while a classic group rebalances, "
-    "or while a transaction has a pending offset for its partition."};
+    "or while a transaction has a pending offset for its partition. OffsetDelete spares subscribed "
+    "topics, too."};
 
 inline constexpr Property kGroupAnswersCommitted{
     "G11", "a group coordinator answers from its committed log",

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <set>
+
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -33,10 +35,11 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
  public:
   [[nodiscard]] Property property() const override { return kLeaderCompleteness; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::BecameLeader, note::PartitionCommitted>();
+    return NoteSet::of<note::BecameLeader, note::PartitionCommitted, note::TopicDeleted>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
+    if (note.is<note::TopicDeleted>()) return report_deleted(state, at, findings);
     const auto* became = note.get_if<note::BecameLeader>();
     const PartitionState& partition = *state.find(
         became != nullptr ? became->partition : note.get<note::PartitionCommitted>().partition);
@@ -66,6 +69,19 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
                                         {name_of(cut.leader), leader->entries, leader->log_end},
                                         {kCommittedLog, cut.lost, cut.to})});
   }
+
+ private:
+  // No leader will take office there, but the deletion does not undo a loss.
+  void report_deleted(const ClusterState& state, const ClusterState::At& at, Findings& findings) {
+    for (const PartitionState& partition : state.partitions()) {
+      const std::optional<GhostCut>& cut = partition.lost_before_deletion;
+      if (!cut || !reported_.insert(partition.ref).second) continue;
+      findings.explained({partition.ref, cut->from, cut->to, at.event, at.time,
+                          cut->judgement.reason, cut->judgement.causes, false});
+    }
+  }
+
+  std::set<PartitionRef> reported_;
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "engine/base/note_replica.hpp"
+#include "engine/log/checkpoint.hpp"
 #include "engine/log/paths.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -37,6 +38,10 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     };
     mark(note.get_if<note::ReplicaOpened>()), mark(note.get_if<note::Truncated>());
     mark(note.get_if<note::LogStartMoved>()), mark(note.get_if<note::SegmentCompacted>());
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
+      Offset& end = broker.compacted[compacted->partition];
+      end = std::max(end, compacted->next);
+    }
   }
   void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
     constexpr int kLogsMax = 4;
@@ -52,8 +57,10 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       broker.last =
           broker.changed.extract(next == broker.changed.end() ? broker.changed.begin() : next)
               .value();
-      if (const replica::Partition* replica = step.replica(broker.last))
-        check_segments(step, replica->log(), findings);
+      const replica::Partition* replica = step.replica(broker.last);
+      if (replica == nullptr) continue;
+      check_segments(step, replica->log(), findings);
+      check_checkpoints(step, replica->log(), broker.compacted[broker.last], findings);
     }
   }
   // The hash by which other properties know a batch leaves out what a leader may change in it.
@@ -82,7 +89,8 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
  private:
   struct Broker {
     std::set<PartitionRef> logs, changed;
-    PartitionRef last;  // that was compared
+    std::map<PartitionRef, Offset> compacted;  // the end of what its cleaner has rewritten
+    PartitionRef last;                         // that was compared
     metadata::Image::Configs configs;
   };
   struct Difference {
@@ -119,6 +127,35 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
             findings, step.at,
             {fmt::format("a replica of {} uses outdated configs", name_of(ref)), expected, seen});
     }
+  }
+
+  // A wrong checkpoint does harm only after a restart, or in a later pass of the cleaner.
+  static void check_checkpoints(const ServerStep& step, const log::Log& log, Offset compacted,
+                                Findings& findings) {
+    if (!log.ready()) return;
+    const PartitionRef ref = log.identity().partition;
+    compacted = std::max(compacted, highest_start(step.state, step.at.node, log));
+    if (log.compacted_end() > compacted)
+      return tell(kLogMatchesFiles, step, ref, findings,
+                  {fmt::format("the cleaner of {} passes over records", name_of(ref)),
+                   fmt::format("a cleaner checkpoint of at most {}", compacted.value()),
+                   fmt::format("{}", log.compacted_end().value())});
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const auto inode = files.find(log::join_path(log.identity().directory, log::kEpochCheckpoint));
+    if (!step.world.disk_idle(step.at.node) || inode == world::FileSystem::kNone) return;
+    const Bytes bytes = files.file(inode).read(0, files.file(inode).size());
+    const auto stored = log::EpochCache::decode(text_of(bytes.view()));
+    if (stored && stored.value() == log.epochs()) return;
+    tell(kLogMatchesFiles, step, ref, findings,
+         {fmt::format("the leader-epoch-checkpoint of {} is outdated", name_of(ref)),
+          epochs_text(log.epochs()), stored ? epochs_text(stored.value()) : "a damaged file"});
+  }
+  static std::string epochs_text(const log::EpochCache& epochs) {
+    std::string text;
+    for (const auto& [epoch, start] : epochs.entries())
+      text +=
+          fmt::format("{}epoch {} from {}", text.empty() ? "" : ", ", epoch.value(), start.value());
+    return text.empty() ? "no epochs" : text;
   }
 
   // The oldest and the newest segments, and those around the end of the compacted part.

@@ -41,6 +41,7 @@ Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPa
 }  // namespace
 
 Offset end_of_copies(const checkers::PartitionState& partition) {
+  if (partition.lost_before_deletion) return partition.lost_before_deletion->from;
   if (partition.leader || partition.deleted) return partition.ghost_end;
   Offset end = partition.ghost_start;
   for (const checkers::ReplicaState& replica : partition.states)

@@ -130,7 +130,7 @@ class Followers(Case):
         for slow in 1, 2, 3:
             result = run(duration='110s', clients=clients, topics=[topic], faults=[{
                              'at': '15s', 'for': '1m',
-                             'disk slow': {'target': f'broker({slow})', 'by': '50ms'}}])
+                             'disk slow': {'target': f'broker({slow})', 'by': '800ms'}}])
             nodes = {cause.get('node') for _, wait in waits_in(result) for cause in wait['causes']
                      if cause['lasted_s'] > 2 and 'node' in cause}
             self.assertEqual(nodes, {f'broker-{slow}'})
@@ -173,8 +173,21 @@ class Followers(Case):
             self.assertIn('under min ISR', str(result['availability']))
             self.assertNotIn('throttle', str(result['availability']))
 
+    def test_a_reassignment_that_still_copies_violates_nothing(self):
+        throttle = {'at': '11s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}}
+
+        def result(quiesce):
+            return run(topics=[{'name': 't', 'assignment': [[1, 2]]}],
+                       clients=[producer(rate='100/s', records=1000, **{'value size': 10000})],
+                       faults=[throttle,
+                               {'at': '12s', 'reassign': {'partition': 't-0', 'replicas': [1, 3]}}],
+                       phases=[{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': quiesce}])
+        # 10 MB take 100 s.
+        for quiesce, verdict in ('75s', 'inconclusive'), ('150s', 'pass'):
+            self.assertEqual(result(quiesce)['verdict'], verdict)
+
     def test_a_follower_with_a_slow_disk_leaves_the_isr_sooner(self):
-        slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '2s'}}
+        slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '40s'}}
         trial = experiment('replica.lag.time.max.ms', duration='160s', clients=[producer()],
                            topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[slow])
         self.assertLess(trial['after_s'], trial['before_s'] / 2)

@@ -264,6 +264,29 @@ class Properties(unittest.TestCase):
                     {'at': '12.5s', 'delete topic': 'other'}, {'at': '13.3s', 'delete topic': 't'}])
         self.assertIn('R3', violated(result))
 
+    def test_a_deletion_hides_no_loss_in_a_partition_without_a_leader(self):
+        for replicas, wiped, lost in ([1], 1, 200), ([1, 2], 2, 200), ([1, 2], 1, 0):
+            for deleted_at in '22s', '55s':
+                faults = [{'at': '20s', 'for': '30s', 'wipe': f'broker({one})'}
+                          for one in replicas[:wiped]]
+                result = run(topics=[{'name': 't', 'assignment': [replicas]}], duration='90s',
+                             clients=[producer(rate='20/s', records=200)],
+                             faults=[*faults, {'at': deleted_at, 'delete topic': 't'}])
+                counts = result['counts']
+                self.assertEqual((counts['lost'], counts['explained losses']), (lost, lost))
+                self.assertEqual((result['verdict'], result['violations']),
+                                 ('fail' if lost else 'pass', []))
+                if lost:
+                    self.assertIn(f'replication factor {wiped} tolerates', str(result))
+
+    def test_a_recreation_does_not_halve_the_time_without_writes(self):
+        topic = {'name': 't', 'config': {'min.insync.replicas': 3}}
+        stops = [{'at': at, 'for': '20s', 'stop': 'broker(3)'} for at in ('5s', '38s')]
+        result = run(topics=[topic], clients=[producer(rate='20/s')], duration='90s',
+                     faults=[*stops, {'at': '30s', 'delete topic': 't'},
+                             {'at': '31s', 'create topic': topic}])
+        self.assertTrue(40 <= result['counts']['seconds without writes'] <= 46, result['counts'])
+
 
 if __name__ == '__main__':
     unittest.main()
