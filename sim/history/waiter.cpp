@@ -93,4 +93,10 @@ std::vector<Period> joined(std::vector<Period> periods) {
   return out;
 }
 
+Duration time_covered(std::vector<Period> periods) {
+  Duration sum;
+  for (const Period& one : joined(std::move(periods))) sum = sum + one.length();
+  return sum;
+}
+
 }  // namespace logarium::history

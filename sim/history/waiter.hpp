@@ -80,5 +80,7 @@ class Waiter {
 
 // Sorts them and joins those that touch or overlap.
 [[nodiscard]] std::vector<Period> joined(std::vector<Period> periods);
+// Their total length; a time that several have counts once.
+[[nodiscard]] Duration time_covered(std::vector<Period> periods);
 
 }  // namespace logarium::history

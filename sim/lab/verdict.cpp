@@ -158,7 +158,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
     return lab.ledger().stored(partition, entry);
   };
   evidence.transactions = lab.ledger().totals().transactions;
-  evidence.doubtful_waits = lab.feed().doubtful_waits();
+  lab.feed().add_doubtful_waits_to(evidence);
   lab.feed().commits().add_doubts_to(evidence);
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
   lab.feed().reads().doubts().add_to(evidence);

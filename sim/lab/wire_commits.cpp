@@ -19,6 +19,7 @@
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/touched.hpp"
 #include "engine/txn/records.hpp"
+#include "sim/lab/wire_timestamps.hpp"
 #include "sim/scenario/roles.hpp"
 
 namespace logarium::lab {
@@ -76,10 +77,11 @@ ErrorCode first_commit_error(const Topics& topics) {
   return ErrorCode::kNone;
 }
 
-Duration time_covered(std::vector<history::Period> periods) {
-  Duration sum;
-  for (const history::Period& one : history::joined(std::move(periods))) sum = sum + one.length();
-  return sum;
+// A process may get a new client.id or transactional id at each start.
+std::vector<Committer> works_of(const Committer& who) {
+  std::vector<Committer> out{who, {who.kind, UINT32_MAX, who.key}};
+  if (who.kind == Committer::Kind::kTransactions) out.push_back({who.kind, who.client, ""});
+  return out;
 }
 
 // Whether its sender has no membership; empty unless it is a join or a heartbeat.
@@ -254,7 +256,12 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
   Committing& state = committers_.at(*who);
   const Pending oldest = state.pending.extract(state.pending.lower_bound(line)).mapped();
   const ErrorCode error = commit_error(response);
-  if (error == ErrorCode::kNone && ends_with_commit(request) == true) state.failing = false;
+  if (error == ErrorCode::kNone &&
+      (ends_with_commit(request) == true || who->kind == Committer::Kind::kOffsets)) {
+    state.failing = false;
+    state.committed = run_.world().now();
+    for (const Committer& work : works_of(*who)) loops_.succeeded(work, state.committed);
+  }
   if (error == ErrorCode::kNone &&
       (ends_with_commit(request) || protocol::is<protocol::InitProducerIdRequest>(request))) {
     state.began = oldest.since;
@@ -280,6 +287,25 @@ void WireCommits::closed(Ledger::Line line) {
     end_attempt(who, state, state.pending.lower_bound(line)->second.since,
                 ErrorCode::kNetworkException);
     state.pending.erase(line);
+  }
+}
+
+void WireCommits::process_ended(NodeIndex client, Instant started,
+                                const CannotConnect& cannot_connect) {
+  const Instant now = run_.world().now();
+  for (const auto& [who, state] : committers_) {
+    if (who.client != client.value()) continue;
+    const bool undone =
+        state.attempt_ended >= started && (state.open || state.error != ErrorCode::kNone);
+    const bool active = state.attempt_ended > Instant{0} &&
+                        (loops_.is_open(who) || started - state.attempt_ended <= history::kLoopGap);
+    const std::optional<PartitionRef> home =
+        active && now - started > kLate ? home_of(who) : std::nullopt;
+    if (!undone && !(home && cannot_connect(client, *home))) continue;
+    for (const Committer& work : works_of(who)) {
+      loops_.add(work, {started, state.committed, now});
+      last_in_loop_.insert_or_assign(work, who);
+    }
   }
 }
 
@@ -365,6 +391,21 @@ void WireCommits::add_withheld_offsets(const Committer& who, std::vector<history
       who.key, in_seconds(time_covered(withheld), 1))));
 }
 
+// `doubts` begins with the waits that count.
+void WireCommits::add_loops(const Committer& who, const std::vector<history::Period>& loops,
+                            std::vector<history::Period>& doubts, run::Evidence& evidence) const {
+  std::vector<history::Period> all = doubts;
+  all.insert(all.end(), loops.begin(), loops.end());
+  if (time_covered(all) - time_covered(doubts) <= history::kStall) return;
+  doubts = std::move(all);
+  evidence.remarks.push_back(printable(fmt::format(
+      "{} ended again and again without committing {} {}, for up to {} s; it may have been in a "
+      "crash loop",
+      run::client_name(run_, who.client),
+      who.kind == Committer::Kind::kOffsets ? "offsets of group" : "a transaction of", who.key,
+      in_seconds(time_covered(loops), 1))));
+}
+
 void WireCommits::add_doubts_to(run::Evidence& evidence) const {
   const auto& waiters = run_.history().commit_waiters();
   std::map<Committer, std::vector<history::Period>> possible;
@@ -372,8 +413,14 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
     return waiters.contains(who) ? waiters.at(who).periods(run_.world().now())
                                  : std::vector<history::Period>{};
   };
+  std::map<Committer, std::vector<history::Period>> loops;
+  for (const auto& [work, periods] : loops_.all(run_.world().now())) {
+    std::vector<history::Period>& own = loops[last_in_loop_.at(work)];
+    own.insert(own.end(), periods.begin(), periods.end());
+  }
   for (const auto& [who, state] : committers_) {
     std::vector<history::Period> all = counted(who);
+    add_loops(who, loops[who], all, evidence);
     all.insert(all.end(), state.doubts.begin(), state.doubts.end());
     if (state.is_cut_off()) all.push_back(*state.cut_off);
     const history::Period since_refusal{state.attempt_ended, run_.world().now()};

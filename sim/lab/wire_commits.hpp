@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/judge/evidence.hpp"
+#include "sim/lab/crash_loops.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
@@ -29,9 +30,10 @@ class WireCommits {
   // An attempt to write records, which have waited from `since`, has ended.
   void wrote(const Attempt& attempt, history::WriterId writer, Instant since);
   void closed(Ledger::Line line);
-  // It has closed its last connection.
-  void left(NodeIndex client);
   using CannotConnect = std::function<bool(NodeIndex client, PartitionRef leader_of)>;
+  // It has closed its last connection. It has `left`, too, unless a response was overdue.
+  void process_ended(NodeIndex client, Instant started, const CannotConnect& cannot_connect);
+  void left(NodeIndex client);
   void look(history::History& history, const CannotConnect& cannot_connect);
 
   // The earliest start of the transaction that writes over this line, if one does.
@@ -56,7 +58,7 @@ class WireCommits {
   struct Committing {
     std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
-    Instant attempt_ended{0};
+    Instant attempt_ended{0}, committed{0};
     bool present = true;
     bool open = false;  // it has sent a request of a transaction, and has not ended that
     // AddOffsetsToTxn has succeeded, and no offsets have followed.
@@ -90,12 +92,16 @@ class WireCommits {
   [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;
   void add_withheld_offsets(const history::Committer& who, std::vector<history::Period>& doubts,
                             run::Evidence& evidence) const;
+  void add_loops(const history::Committer& who, const std::vector<history::Period>& loops,
+                 std::vector<history::Period>& doubts, run::Evidence& evidence) const;
   void end_attempt(const history::Committer& who, Committing& state, Instant since,
                    protocol::ErrorCode error);
 
   run::Run& run_;
   std::map<history::Committer, Committing> committers_;
   std::map<Ledger::Line, history::Committer> writing_;  // by the line's last Produce
+  CrashLoops<history::Committer> loops_;
+  std::map<history::Committer, history::Committer> last_in_loop_;  // by the key of the loop
 };
 
 }  // namespace logarium::lab

@@ -37,6 +37,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
     if (!peer.lines.empty() || !continues) continue;
     history().waiter(writing.writer, ref).failed(*writing.unreachable_since, now);
   }
+  if (peer.lines.empty()) peer.started = now;
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;
   timestamps_.opened(client.node);
@@ -72,6 +73,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
   end_attempts(own.asked.front().entry);
   const Instant due = own.asked.front().due;
   own.asked.pop_front();
+  hear_denials(client.node, response);
   reads_.answered(line, client, request, response);
   commits_.answered(line, client.node, request, response);
   timestamps_.answered(client.node, response,
@@ -107,13 +109,17 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   reads_.closed(line, client,
                 [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
   commits_.closed(line);
-  if (!finished || !peer.lines.empty()) return;
+  if (!by_client || !peer.lines.empty()) return;
+  process_ended(client.node);
+  commits_.process_ended(client.node, peer.started, [this](NodeIndex node, PartitionRef ref) {
+    return cannot_connect(node, ref);
+  });
+  if (!finished) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
-    // It may have given up and ended as planned, so this is no crash loop.
+    // It may have given up and ended as planned, so a crash loop is only in doubt.
     if (writing.error != protocol::ErrorCode::kNone && !protocol::is_retriable(writing.error))
       history().waiter(writing.writer, ref).interrupt({.last_look = kNever});
-    Duration& doubt = doubts_[{writing.writer, ref}];
-    doubt = doubt + writing.in_doubt(kNever);
+    add_doubt(ref, writing, kNever);
   }
   reads_.left(client);
   commits_.left(client.node);
@@ -125,36 +131,13 @@ bool WireFeed::Writing::is_steady() const {
   return records >= 3 && last_ms - first_ms >= kStreamMs;
 }
 
-Duration WireFeed::Writing::in_doubt(Instant until) const {
-  if (!unreachable_since || has_work) return {};
-  const Duration time = std::min(last, until) - *unreachable_since;
-  return time > history::kStall ? time : Duration{};
-}
-
-std::map<std::string, Duration> WireFeed::doubtful_waits() const {
-  auto all = doubts_;
-  for (const auto& [key, lines] : line_waiters_)
-    all[key] = all[key] + hidden_wait(key.first, key.second);
-  for (const auto& [client, peer] : peers_) {
-    for (const auto& [ref, writing] : peer.writing) {
-      Duration& doubt = all[{writing.writer, ref}];
-      doubt = doubt + writing.in_doubt(kNever);
-    }
-  }
-  std::map<std::string, Duration> out;
-  for (const auto& [key, doubt] : all) {
-    Duration& longest = out[run_.history().writers()[key.first].topic];
-    longest = std::max(longest, doubt);
-  }
-  return out;
-}
-
 void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant since) {
   const Instant now = run_.world().now();
   Writing& writing = peers_[attempt.client->node].writing[attempt.partition];
   Duration& doubt = doubts_[{writer, attempt.partition}];
   const Duration unstamped = timestamps_.doubt(attempt);
-  doubt = doubt + (writing.unreachable_since ? writing.in_doubt(since) : unstamped);
+  add_doubt(attempt.partition, writing, since);
+  if (!writing.unreachable_since) doubt = doubt + unstamped;
   if (const Duration held = timestamps_.held_back(attempt); held.ns > 0) {
     doubt = doubt + held;
     held_back_[writer] = std::max(held_back_[writer], held);
@@ -174,6 +157,9 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0),
       .unacked = attempt.acks != 0 && attempt.outcome != Attempt::Outcome::kAcked,
       .line = attempt.line};
+  peers_[attempt.client->node].written[attempt.partition] = {writer, now, writing.error,
+                                                             writing.unacked};
+  if (!writing.unacked) end_loops({writer, attempt.partition});
 }
 
 void WireFeed::follow_line(const Attempt& attempt, history::WriterId writer, Instant since) {
@@ -188,30 +174,6 @@ void WireFeed::follow_line(const Attempt& attempt, history::WriterId writer, Ins
   own.succeeded(since, run_.world().now());
   // Another producer's batch may have the same timestamp as one that has failed.
   if (first->second == attempt.sent) first_sent_.erase(first);
-}
-
-// Acknowledgements to one producer hide the waits of another with the same client.id.
-Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const {
-  const auto& lines = line_waiters_.at({writer, ref});
-  const auto& waiters = run_.history().partitions().at(ref).waiters;
-  if (lines.size() < 2 || !waiters.contains(writer)) return {};
-  const Instant now = run_.world().now();
-  std::vector<history::Period> periods = waiters.at(writer).periods(now);
-  Duration hidden;
-  for (const history::Period& known : periods) hidden = hidden - known.length();
-  for (const auto& [line, waiter] : lines) {
-    // One producer has one connection to a broker at a time.
-    const auto is_rival = [this, own = line](const auto& one) {
-      return one.first != own && ledger_.broker_of(one.first) == ledger_.broker_of(own) &&
-             ledger_.opened_at(one.first) < ledger_.closed_at(own) &&
-             ledger_.opened_at(own) < ledger_.closed_at(one.first);
-    };
-    const std::vector<history::Period> waits = waiter.periods(now);
-    if (!waits.empty() && std::ranges::any_of(lines, is_rival))
-      periods.insert(periods.end(), waits.begin(), waits.end());
-  }
-  for (const history::Period& one : history::joined(periods)) hidden = hidden + one.length();
-  return hidden > history::kStall ? hidden : Duration{};
 }
 
 void WireFeed::end_attempts(Ledger::Entry entry) {
@@ -298,8 +260,7 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
   if (now - writing.last > kStillWriting || history.partitions().at(ref).deleted) return;
   if (!cannot_connect(client, ref)) return;
   if (!writing.unreachable_since || now - writing.last > history::kStall) {
-    Duration& doubt = doubts_[{writing.writer, ref}];
-    doubt = doubt + writing.in_doubt(kNever);
+    add_doubt(ref, writing, kNever);
     const std::int64_t span_ms = writing.last_ms - writing.first_ms;
     const bool streams = writing.is_steady();
     const std::int64_t silent_ms = (now - writing.last).whole_ms();
@@ -389,8 +350,10 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
   }
   if (writing != peer.writing.end() && writing->second.interrupted)
     return {.kind = BlockerKind::kReconnectBackoff, .node = connecting(ref).node};
-  if (error == protocol::ErrorCode::kNone) return connecting(ref);
-  return {.kind = BlockerKind::kRetryBackoff, .error = error};
+  // A process that has not written yet takes over the wait of its predecessor.
+  const Written last = peer.written.contains(ref) ? peer.written.at(ref) : Written{};
+  if (last.error == protocol::ErrorCode::kNone) return connecting(ref);
+  return {.kind = BlockerKind::kRetryBackoff, .error = last.error};
 }
 
 client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const {

@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/lab/crash_loops.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_commits.hpp"
 #include "sim/lab/wire_reads.hpp"
@@ -32,8 +33,7 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] const WireReads& reads() const { return reads_; }
   [[nodiscard]] const WireCommits& commits() const { return commits_; }
   [[nodiscard]] const WireTimestamps& timestamps() const { return timestamps_; }
-  // See Evidence::doubtful_waits.
-  [[nodiscard]] std::map<std::string, Duration> doubtful_waits() const;
+  void add_doubtful_waits_to(run::Evidence& evidence) const;
   [[nodiscard]] const std::map<history::WriterId, Duration>& doubtful_latencies() const {
     return doubtful_latencies_;
   }
@@ -80,11 +80,21 @@ class WireFeed final : public run::RealClients {
 
     [[nodiscard]] bool is_steady() const;
     // The time without a connection before `until`, unless it is known to be a wait.
-    [[nodiscard]] Duration in_doubt(Instant until) const;
+    [[nodiscard]] std::optional<history::Period> in_doubt(Instant until) const;
+  };
+  using Work = std::pair<history::WriterId, PartitionRef>;
+  // The last attempt of any of a client's processes.
+  struct Written {
+    history::WriterId writer = 0;
+    Instant ended;
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;
+    bool unacked = false;
   };
   struct Peer {
     std::map<Ledger::Line, Line> lines;  // that are open
+    Instant started;                     // since when it has had one
     std::map<PartitionRef, Writing> writing;
+    std::map<PartitionRef, Written> written;
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
     // Brokers whose connection it has given up, until they answer. An idle one may stay open.
     std::set<NodeIndex> timed_out;
@@ -93,6 +103,12 @@ class WireFeed final : public run::RealClients {
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   void follow_line(const Attempt& attempt, history::WriterId writer, Instant since);
+  void process_ended(NodeIndex client);
+  void hear_denials(NodeIndex client, const Message& response);
+  void add_setback(const Work& work, Instant started);
+  void end_loops(const Work& work);
+  void add_doubt(PartitionRef ref, const Writing& writing, Instant until);
+  [[nodiscard]] std::vector<history::Period> counted(const Work& work) const;
   void end_attempts(Ledger::Entry entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);
@@ -111,10 +127,12 @@ class WireFeed final : public run::RealClients {
   WireReads reads_{run_, timestamps_};
   WireCommits commits_{run_};
   std::map<NodeIndex, Peer> peers_;
-  std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
+  // Times in doubt that are over: without a connection, and for what timestamps leave open.
+  std::map<Work, std::vector<history::Period>> unconnected_;
+  std::map<Work, Duration> doubts_;
+  CrashLoops<Work> loops_;
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
-  std::map<std::pair<history::WriterId, PartitionRef>, std::map<Ledger::Line, history::Waiter>>
-      line_waiters_;
+  std::map<Work, std::map<Ledger::Line, history::Waiter>> line_waiters_;
   // When batches that have failed were first sent, by their first timestamp.
   std::map<std::tuple<history::WriterId, PartitionRef, std::int64_t>, Instant> first_sent_;
   std::map<Ledger::Line, const Client*> clients_;  // of open lines

@@ -1,0 +1,154 @@
+// WireFeed: the times for which the wire does not show whether a producer waited.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
+#include "engine/protocol/messages/metadata.hpp"
+#include "sim/lab/wire_feed.hpp"
+
+namespace logarium::lab {
+namespace {
+
+// For a partition's writes together, since a process may get a new client.id at each start.
+constexpr history::WriterId kAnyWriter = UINT32_MAX;
+
+}  // namespace
+
+std::optional<history::Period> WireFeed::Writing::in_doubt(Instant until) const {
+  if (!unreachable_since || has_work) return std::nullopt;
+  const history::Period period{*unreachable_since, std::min(last, until)};
+  return period.length() > history::kStall ? std::optional(period) : std::nullopt;
+}
+
+void WireFeed::add_doubt(PartitionRef ref, const Writing& writing, Instant until) {
+  if (const auto period = writing.in_doubt(until))
+    unconnected_[{writing.writer, ref}].push_back(*period);
+}
+
+void WireFeed::add_setback(const Work& work, Instant started) {
+  const history::Partition& partition = history().partitions().at(work.second);
+  const Instant now = run_.world().now();
+  loops_.add({kAnyWriter, work.second}, {started, partition.acked, now});
+  if (const auto waiter = partition.waiters.find(work.first); waiter != partition.waiters.end())
+    loops_.add(work, {started, waiter->second.last_success(), now});
+}
+
+void WireFeed::end_loops(const Work& work) {
+  loops_.succeeded(work, run_.world().now());
+  loops_.succeeded({kAnyWriter, work.second}, run_.world().now());
+}
+
+// A process that cannot reach the leader sends nothing. One that ends at once was only a tool.
+void WireFeed::process_ended(NodeIndex client) {
+  const Peer& peer = peers_.at(client);
+  const bool may_have_waited = run_.world().now() - peer.started > kLate;
+  std::set<PartitionRef> refs;
+  for (const auto& [ref, last] : peer.written) refs.insert(ref);
+  for (const Work& work : loops_.open_keys()) refs.insert(work.second);
+  for (const PartitionRef ref : refs) {
+    if (history().partitions().at(ref).deleted) continue;
+    const auto own = peer.written.find(ref);
+    const Written last = own == peer.written.end() ? Written{kAnyWriter, {}} : own->second;
+    const bool failed = last.ended >= peer.started && last.unacked;
+    const bool active =
+        loops_.is_open({last.writer, ref}) ||
+        (last.writer != kAnyWriter && peer.started - last.ended <= history::kLoopGap);
+    if (failed || (active && may_have_waited && cannot_connect(client, ref)))
+      add_setback({last.writer, ref}, peer.started);
+  }
+}
+
+// A producer that may not describe its topic fails each record itself.
+void WireFeed::hear_denials(NodeIndex client, const Message& response) {
+  if (!protocol::is<protocol::MetadataResponse>(response)) return;
+  const Peer& peer = peers_.at(client);
+  const Instant now = run_.world().now();
+  for (const auto& topic : protocol::as<protocol::MetadataResponse>(response).topics) {
+    if (topic.error_code != protocol::ErrorCode::kTopicAuthorizationFailed || !topic.name) continue;
+    for (const PartitionRef ref : history().partitions_of(*topic.name)) {
+      const auto last = peer.written.find(ref);
+      if (last == peer.written.end()) continue;
+      const Work work{last->second.writer, ref};
+      if (loops_.is_open(work) || now - last->second.ended <= history::kLoopGap)
+        add_setback(work, now);
+    }
+  }
+}
+
+// Acknowledgements to one producer hide the waits of another with the same client.id.
+Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const {
+  const auto& lines = line_waiters_.at({writer, ref});
+  const auto& waiters = run_.history().partitions().at(ref).waiters;
+  if (lines.size() < 2 || !waiters.contains(writer)) return {};
+  const Instant now = run_.world().now();
+  std::vector<history::Period> periods = waiters.at(writer).periods(now);
+  const Duration known = time_covered(periods);
+  for (const auto& [line, waiter] : lines) {
+    // One producer has one connection to a broker at a time.
+    const auto is_rival = [this, own = line](const auto& one) {
+      return one.first != own && ledger_.broker_of(one.first) == ledger_.broker_of(own) &&
+             ledger_.opened_at(one.first) < ledger_.closed_at(own) &&
+             ledger_.opened_at(own) < ledger_.closed_at(one.first);
+    };
+    const std::vector<history::Period> waits = waiter.periods(now);
+    if (!waits.empty() && std::ranges::any_of(lines, is_rival))
+      periods.insert(periods.end(), waits.begin(), waits.end());
+  }
+  const Duration hidden = time_covered(periods) - known;
+  return hidden > history::kStall ? hidden : Duration{};
+}
+
+std::vector<history::Period> WireFeed::counted(const Work& work) const {
+  const history::Partition& partition = run_.history().partitions().at(work.second);
+  std::vector<history::Period> out;
+  for (const auto& [writer, waiter] : partition.waiters) {
+    if (work.first != kAnyWriter && work.first != writer) continue;
+    for (const history::Period& one : waiter.periods(run_.world().now())) out.push_back(one);
+  }
+  return out;
+}
+
+void WireFeed::add_doubtful_waits_to(run::Evidence& evidence) const {
+  const auto topic_of = [this](const Work& work) -> const std::string& {
+    return run_.history().partitions().at(work.second).topic;
+  };
+  auto periods = unconnected_;
+  for (const auto& [client, peer] : peers_) {
+    for (const auto& [ref, writing] : peer.writing) {
+      if (const auto period = writing.in_doubt(kNever))
+        periods[{writing.writer, ref}].push_back(*period);
+    }
+  }
+  std::map<Work, Duration> all = doubts_;
+  std::map<std::string, Duration> in_loops;
+  for (const auto& [work, loops] : loops_.all(run_.world().now())) {
+    std::vector<history::Period> known = counted(work);
+    if (periods.contains(work))
+      known.insert(known.end(), periods[work].begin(), periods[work].end());
+    const Duration before = time_covered(known);
+    known.insert(known.end(), loops.begin(), loops.end());
+    const Duration more = time_covered(known) - before;
+    if (more <= history::kStall) continue;
+    all[work] = all[work] + more;
+    in_loops[topic_of(work)] = std::max(in_loops[topic_of(work)], time_covered(loops));
+  }
+  for (const auto& [work, some] : periods) all[work] = all[work] + time_covered(some);
+  for (const auto& [work, lines] : line_waiters_)
+    all[work] = all[work] + hidden_wait(work.first, work.second);
+  for (const auto& [work, doubt] : all) {
+    Duration& longest = evidence.doubtful_waits[topic_of(work)];
+    longest = std::max(longest, doubt);
+  }
+  for (const auto& [topic, time] : in_loops) {
+    if (!evidence.covers(topic)) continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "a producer of {} ended or was denied again and again without an acknowledgement, for up "
+        "to {} s; it may have had records to write all that time, as in a crash loop",
+        topic, in_seconds(time, 1))));
+  }
+}
+
+}  // namespace logarium::lab

@@ -1,0 +1,122 @@
+"""Applications that end at their first error and are started again: no limit on waits may pass
+because each process saw only a part of the outage."""
+
+import sys
+import time
+
+import labs
+from lab_history_test import config, confluent_kafka, member, place, read
+from labs import Lab, check, same, says, with_each
+from serving import PATIENCE_S, eventually
+
+WRITES, COMMITS = 'seconds without writes', 'seconds without commits'
+OFFSETS = 'seconds without offset commits'
+LIVES, DOWN_S = 3, 2
+LOOP = 'again and again'
+
+
+def restarts(life, lives=LIVES):
+    """A client's connections end with its last reference."""
+    for number in range(lives):
+        life(number)
+        time.sleep(DOWN_S)
+
+
+def not_within_downtime(lab, count):
+    """The downtimes before the last process alone exceed the limit."""
+    verdict = lab.judge(expect={'at most': {count: (LIVES - 1) * DOWN_S - 1}})
+    check(not verdict['as_expected'], verdict['report'])
+    says(verdict['report'], LOOP)
+    same(lab.judge(expect={'at most': {count: 300}})['verdict'], 'pass')
+
+
+def send(lab, name='shop', timeout_ms=800, **more):
+    results = []
+    shop = confluent_kafka.Producer(config(lab, name, message_timeout_ms=timeout_ms, **more))
+    shop.produce('orders', str(time.time_ns()), on_delivery=lambda error, _: results.append(error))
+    same(shop.flush(PATIENCE_S), 0)
+    return results[0]
+
+
+def refuse(api, error):
+    return {'error code': {'api': api, 'error': error}}
+
+
+REFUSED = refuse('Produce', 'TOPIC_AUTHORIZATION_FAILED')
+
+
+@with_each('refused', 'new ids', 'cut off')
+def test_a_producer_in_a_crash_loop(how):
+    with Lab() as lab:
+        place(lab, range(3))
+        cut = {'cut': {'from': 'client(shop)', 'to': 'leader(orders-0)'}}
+        lab.fault(cut if how == 'cut off' else REFUSED)
+        restarts(lambda number: check(
+            send(lab, f'shop-{number}' if how == 'new ids' else 'shop',
+                 800 if how == 'cut off' else 60_000), 'an error'))
+        not_within_downtime(lab, WRITES)
+
+
+def test_successes_between_failures_are_no_crash_loop():
+    def life(_):
+        lab.fault(REFUSED)
+        check(send(lab, timeout_ms=60_000), 'an error')
+        lab.heal()
+        same(send(lab, timeout_ms=60_000), None)
+
+    with Lab() as lab:
+        restarts(life)
+        check(LOOP not in lab.judge()['report'], 'no loop')
+
+
+def test_a_producer_that_may_not_describe_its_topic():
+    with Lab('--topic', 'orders', '--security', 'sasl') as lab:
+        shop = confluent_kafka.Producer(
+            config(lab, 'shop') | lab.ready['security']['librdkafka'])
+        shop.produce('orders', 'goods')
+        same(shop.flush(PATIENCE_S), 0)
+        lab.fault({'add acl': {'user': 'admin', 'deny': ['write', 'describe'], 'topic': 'orders'}})
+        restarts(lambda _: eventually(
+            lambda: shop.list_topics('orders').topics['orders'].error, 'a denial'))
+        not_within_downtime(lab, WRITES)
+
+
+def test_a_consumer_in_a_crash_loop():
+    def life(_):
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
+        read(billing, 3)
+        try:
+            billing.commit(asynchronous=False)
+            check(False, 'a refusal')
+        except confluent_kafka.KafkaException:
+            billing.close()
+
+    with Lab() as lab:
+        place(lab, range(3))
+        lab.fault(refuse('OffsetCommit', 'UNKNOWN_SERVER_ERROR'))
+        restarts(life)
+        not_within_downtime(lab, OFFSETS)
+
+
+@with_each('dies', 'new ids', 'commits')
+def test_a_transactional_worker_in_a_crash_loop(how):
+    def life(number):
+        name = f'worker-{number}' if how == 'new ids' else 'worker'
+        worker = confluent_kafka.Producer(config(lab, 'worker', transactional_id=name))
+        worker.init_transactions()
+        worker.begin_transaction()
+        worker.produce('orders', str(number))
+        same(worker.flush(PATIENCE_S), 0)
+        if how == 'commits':
+            worker.commit_transaction()
+
+    with Lab() as lab:
+        restarts(life)
+        if how == 'commits':
+            check(LOOP not in lab.judge()['report'], 'no loop')
+        else:
+            not_within_downtime(lab, COMMITS)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
