@@ -138,9 +138,28 @@ Duration without_batching(const Impact::Wait& wait) {
   return time;
 }
 
+// Of the waits within a tenth of the longest, the one whose main cause cost all clients most time.
+const Impact::Wait* typical_longest(const Impact& impact) {
+  std::map<run::Why, Duration> costs;
+  Duration longest;
+  for_each_wait(impact, [&](const Impact::Wait& wait, const std::string&, auto) {
+    longest = std::max(longest, wait.total);
+    for (const Impact::Reason& reason : wait.reasons)
+      costs[reason.cause.why] = costs[reason.cause.why] + reason.lasted;
+  });
+  const auto rank = [&costs](const Impact::Wait& wait) {
+    return std::pair(costs.at(wait.reasons.front().cause.why), wait.total);
+  };
+  const Impact::Wait* best = nullptr;
+  for_each_wait(impact, [&](const Impact::Wait& wait, const std::string&, auto) {
+    if (wait.total * 10 >= longest * 9 && (best == nullptr || rank(wait) > rank(*best)))
+      best = &wait;
+  });
+  return best;
+}
+
 void add_waits(const Impact& impact, Measured& out) {
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> partitions, outages;
-  const Impact::Wait* longest = nullptr;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
     const std::int64_t ms = wait.total.whole_ms();
     for (ClientImpact* sum : {&out.all, &out.topics[topic]}) {
@@ -155,7 +174,6 @@ void add_waits(const Impact& impact, Measured& out) {
       std::int64_t& most = partitions[{topic, wait.partition}];
       most = std::max(most, ms);
     }
-    if (longest == nullptr || wait.total > longest->total) longest = &wait;
   });
   for (const auto& [partition, ms] : partitions) {
     for (ClientImpact* sum : {&out.all, &out.topics[partition.first]}) {
@@ -164,7 +182,7 @@ void add_waits(const Impact& impact, Measured& out) {
     }
   }
   for (const auto& [partition, ms] : outages) out.outage_ms += ms;
-  if (longest != nullptr) out.causes = causes_of(*longest);
+  if (const Impact::Wait* longest = typical_longest(impact)) out.causes = causes_of(*longest);
 }
 
 std::vector<Trial> trials_of(const scenario::Model& model, run::Outcome outcome,

@@ -141,6 +141,11 @@ std::string_view without_members(Facts& facts, const std::string& id, GroupFacts
   const auto is_missing = [&facts](const std::string& topic) {
     return metadata::is_internal(topic) || !facts.topics.contains(topic);
   };
+  for (const std::string& topic : group.committed) {
+    if (group.topics.contains(topic)) continue;
+    facts.notes.add(Notes::Kind::kLeftOut, "offsets of topics that no member of the group reads",
+                    fmt::format("{} of {}", topic, id));
+  }
   for (const std::string& topic : group.topics) {
     if (is_missing(topic) && !std::ranges::all_of(group.topics, is_missing))
       facts.notes.add(Notes::Kind::kLeftOut,

@@ -29,6 +29,26 @@ using scenario::Count;
 
 std::int64_t signed_count(std::uint64_t n) { return static_cast<std::int64_t>(n); }
 
+// "orders#1" is the first topic that had the name "orders".
+std::string_view without_incarnation(std::string_view topic) {
+  return topic.substr(0, topic.find('#'));
+}
+
+// The waits of one client, or of all, for a partition go on when its topic is re-created.
+class PartitionWaits {
+ public:
+  void add(const Impact::Wait& wait, std::uint32_t client = 0) {
+    each_.add(wait.total);
+    by_name_.add({without_incarnation(wait.topic), wait.partition, client}, wait);
+  }
+  [[nodiscard]] Duration worst() const { return std::max(each_.worst, by_name_.sum().worst); }
+  [[nodiscard]] Duration all() const { return each_.all; }
+
+ private:
+  WaitSum each_;
+  JoinedWaits<std::tuple<std::string_view, std::int32_t, std::uint32_t>> by_name_;
+};
+
 // A run does not wait for a topic without running subscribers. Its records wait until the deadline.
 Duration lag_drain_time(const Run& run) {
   const std::optional<Instant> healed = run.driver().healed_at();
@@ -55,9 +75,8 @@ Counter::Counter(const Run& run, const Evidence& evidence, const Outcome& outcom
                  const ValuesRead& values)
     : run_(run), evidence_(evidence), outcome_(outcome), values_(values) {}
 
-// "orders#1" is the first topic that had the name "orders".
 bool Counter::has_topic(const Filter& filter, const std::string& topic) const {
-  const std::string name = topic.substr(0, topic.find('#'));
+  const std::string name(without_incarnation(topic));
   return (filter.topic.empty() || filter.topic == name) && evidence_.covers(name);
 }
 
@@ -185,9 +204,10 @@ void Counter::add_values(const Filter& filter, Counts& out) const {
 
 std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const {
   const Impact& impact = outcome_.impact;
-  WaitSum writes, reads, commits, offsets, replication;
+  PartitionWaits writes, reads, replication;
+  WaitSum commits, offsets;
   for (const Impact::Wait& wait : impact.unwritable) {
-    if (filter.client.empty() && has_topic(filter, wait.topic)) writes.add(wait.total);
+    if (filter.client.empty() && has_topic(filter, wait.topic)) writes.add(wait);
   }
   using Partition = std::pair<std::string_view, std::int32_t>;
   JoinedWaits<Partition> unwritten, unread;
@@ -196,17 +216,17 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
     if (!has_topic(filter, wait.topic) || !has_client(filter, wait.id)) continue;
     producers.add(wait.id, wait);
     if (filter.client.empty()) continue;
-    writes.add(wait.total);
+    writes.add(wait, wait.id);
     unwritten.add({wait.topic, wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreadable) {
     if (!has_topic(filter, wait.topic) || !has_reader(filter, run_.history().readers()[wait.id]))
       continue;
-    reads.add(wait.total);
+    reads.add(wait, wait.id);
     unread.add({wait.topic, wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreplicated) {
-    if (has_topic(filter, wait.topic)) replication.add(wait.total);
+    if (has_topic(filter, wait.topic)) replication.add(wait);
   }
   for (const Impact::Wait& wait : impact.uncommitted) {
     Duration own;
@@ -224,13 +244,13 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
     if (filter.group.empty() ? covers(ref) : group_ref(filter.group) == ref)
       ownerless = ownerless + group.partition_time_at(run_.world().now());
   }
-  return {{"seconds without writes", writes.worst},
+  return {{"seconds without writes", writes.worst()},
           {"partition-seconds without writes",
-           filter.client.empty() ? writes.all : unwritten.sum().all},
+           filter.client.empty() ? writes.all() : unwritten.sum().all},
           {"seconds without acks", producers.sum().worst},
-          {"seconds without reads", reads.worst},
+          {"seconds without reads", reads.worst()},
           {"partition-seconds without reads", unread.sum().all},
-          {"seconds without replication", replication.worst},
+          {"seconds without replication", replication.worst()},
           {"seconds without commits", commits.worst},
           {"seconds without offset commits", offsets.worst},
           {"partition-seconds without owner", ownerless}};

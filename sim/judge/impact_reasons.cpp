@@ -182,14 +182,15 @@ void join_roots(std::vector<Phase>& phases) {
     return std::tuple(one.why, one.node, one.via, one.error);
   };
   std::map<decltype(key({})), std::pair<Duration, std::map<NodeIndex, Duration>>> times;
-  std::map<NodeIndex, std::map<std::string_view, Duration>> details;  // why a replica is fenced
+  // Why a replica is fenced.
+  std::map<std::pair<decltype(key({})), NodeIndex>, std::map<std::string_view, Duration>> details;
   for (auto& [from, to, cause] : phases) {
     auto& [whole, roots] = times[key(cause)];
     whole = whole + (to - from);
     if (!cause.peer) continue;
     roots[*cause.peer] = roots[*cause.peer] + (to - from);
     if (cause.why != Why::kUnderMinIsr) continue;
-    Duration& time = details[*cause.peer][std::exchange(cause.detail, {})];
+    Duration& time = details[{key(cause), *cause.peer}][std::exchange(cause.detail, {})];
     time = time + (to - from);
   }
   for (auto& [from, to, cause] : phases) {
@@ -201,7 +202,7 @@ void join_roots(std::vector<Phase>& phases) {
       if (time * (is_leader_away(cause.why) ? 3 : 2) > whole) cause.peer = peer;
     }
     if (cause.why != Why::kUnderMinIsr || !cause.peer) continue;
-    for (const auto& [detail, time] : details[*cause.peer]) {
+    for (const auto& [detail, time] : details[{key(cause), *cause.peer}]) {
       if (time * 2 > whole) cause.detail = detail;
     }
   }

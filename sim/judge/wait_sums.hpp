@@ -30,11 +30,7 @@ class JoinedWaits {
   }
   [[nodiscard]] WaitSum sum() const {
     WaitSum out;
-    for (const auto& [key, periods] : periods_) {
-      Duration total;
-      for (const history::Period& one : history::joined(periods)) total = total + one.length();
-      out.add(total);
-    }
+    for (const auto& [key, periods] : periods_) out.add(history::time_covered(periods));
     return out;
   }
 

@@ -91,6 +91,22 @@ class Drill(unittest.TestCase):
     def report(self, name, *arguments):
         return json.loads(self.logarium('run', f'saved/{name}.json', '--json', *arguments).stdout)
 
+    def test_the_cause_is_that_of_most_long_waits(self):
+        # One member's commit waits a little longer than all writes, for a reason of its own.
+        racks = [{'broker': number, 'rack': rack} for number, rack in enumerate('aabc', 1)]
+        orders = {**topic('orders', [], 2), 'partitions': 4,
+                  'assignment': [[1, 3, 4], [2, 4, 3], [3, 4, 1], [4, 3, 2]]}
+        scenario = {
+            'name': 'small', 'topics': [orders],
+            'cluster': {'brokers': 4, 'roles': 'combined', 'per broker': racks},
+            'clients': [
+                {'producer': {'name': 'orders-producer', 'topic': 'orders', 'rate': '8/s',
+                              'keys': {'uniform': [0, 999999]}}},
+                {'consumer': {'name': 'readers-member', 'group': 'readers', 'topics': 'orders',
+                              'from': 'latest', 'count': 2}}]}
+        done = self.drill(scenario, '--only', 'rack', '--no-advice', '--json')
+        self.assertIn('quorum has no majority', json.loads(done.stdout)['failures'][0]['causes'][0])
+
     def test_a_slow_disk_and_a_sparse_sample_test_no_fix(self):
         tight = cluster([topic('tight', [1, 2], 2)])
         tight['clients'][0]['producer']['rate'] = '200/s'

@@ -16,6 +16,12 @@ class Nodes(unittest.TestCase):
     setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
     arguments, imported = import_test.Import.arguments, import_test.Import.imported
 
+    def test_offsets_of_a_topic_that_no_member_reads_are_named(self):
+        group = ('GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST '
+                 'CLIENT-ID\nmix pay_in 0 9 9 0 c-1 /10.0.0.1 c\nmix old 0 5 900 895 - - -\n')
+        self.imported(CLEAN + group)
+        self.assertIn('offsets of topics that no member of the group reads: old of mix', self.notes)
+
     def test_a_voter_with_only_the_controller_role_is_no_broker(self):
         files = [f'{VOTERS}node.id={node}\nprocess.roles={roles}\nbroker.rack={rack}\n'
                  for node, roles, rack in ((0, 'broker,controller', 'a'),
