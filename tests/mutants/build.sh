@@ -13,7 +13,7 @@ mkdir -p -- "$1"
 cd -- "$1"
 # Without a repository above it `git apply` takes paths from the current folder.
 export GIT_CEILING_DIRECTORIES=${PWD%/*} CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
-git apply "$here"/patches/*/*.patch
+find "$here/patches" -name '*.patch' -exec git apply {} +
 grep -rlZ 'BUG(' engine | xargs -0 sed -i '1i #include "tests/mutants/bug.hpp"'
 cmake --preset "${LOGARIUM_PRESET:-release}"
 cmake --build build/release -j "$(nproc)" --target logarium-run
