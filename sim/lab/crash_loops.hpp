@@ -15,6 +15,8 @@ struct Setback {
   Instant started;       // the process
   Instant last_success;  // of this work, by any of its processes
   Instant now;
+  // Only the same client is taken to come back later than kLoopGap, as after a long backoff.
+  bool of_one_client = true;
 };
 
 // A `Key` names the work, such as one client's writes to a partition.
@@ -24,17 +26,23 @@ class CrashLoops {
   void add(const Key& key, const Setback& setback) {
     const Instant from = std::max(
         {setback.started, setback.last_success, Instant{setback.now.ns - history::kLoopGap.ns}});
-    const auto [at, first] = open_.try_emplace(key, Loop{from, setback.now});
+    if (!is_open(key, setback.started)) end(key, setback.now);
+    const auto [at, first] = open_.try_emplace(key, Loop{from, setback.now, setback.of_one_client});
     // Processes that ran side by side are no loop.
     if (!first && setback.started >= at->second.last) at->second.repeated = true;
     at->second.last = setback.now;
   }
-  void succeeded(const Key& key, Instant now) {
+  // The work has succeeded.
+  void end(const Key& key, Instant now) {
     const auto ended = open_.extract(key);
     if (ended && ended.mapped().repeated) over_[key].push_back(ended.mapped().until(now));
   }
-  // Whether it has had a setback since its last success.
-  [[nodiscard]] bool is_open(const Key& key) const { return open_.contains(key); }
+  // Whether the setback of a process that started then would continue earlier ones.
+  [[nodiscard]] bool is_open(const Key& key, Instant started) const {
+    const auto loop = open_.find(key);
+    return loop != open_.end() &&
+           (loop->second.of_one_client || started - loop->second.last <= history::kLoopGap);
+  }
   [[nodiscard]] std::vector<Key> open_keys() const {
     std::vector<Key> out;
     for (const auto& [key, loop] : open_) out.push_back(key);
@@ -51,6 +59,7 @@ class CrashLoops {
  private:
   struct Loop {
     Instant from, last;
+    bool of_one_client = true;
     bool repeated = false;
 
     [[nodiscard]] history::Period until(Instant now) const {

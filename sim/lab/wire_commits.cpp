@@ -260,7 +260,7 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
       (ends_with_commit(request) == true || who->kind == Committer::Kind::kOffsets)) {
     state.failing = false;
     state.committed = run_.world().now();
-    for (const Committer& work : works_of(*who)) loops_.succeeded(work, state.committed);
+    for (const Committer& work : works_of(*who)) loops_.end(work, state.committed);
   }
   if (error == ErrorCode::kNone &&
       (ends_with_commit(request) || protocol::is<protocol::InitProducerIdRequest>(request))) {
@@ -297,13 +297,14 @@ void WireCommits::process_ended(NodeIndex client, Instant started,
     if (who.client != client.value()) continue;
     const bool undone =
         state.attempt_ended >= started && (state.open || state.error != ErrorCode::kNone);
-    const bool active = state.attempt_ended > Instant{0} &&
-                        (loops_.is_open(who) || started - state.attempt_ended <= history::kLoopGap);
+    const bool active =
+        state.attempt_ended > Instant{0} &&
+        (loops_.is_open(who, started) || started - state.attempt_ended <= history::kLoopGap);
     const std::optional<PartitionRef> home =
         active && now - started > kLate ? home_of(who) : std::nullopt;
     if (!undone && !(home && cannot_connect(client, *home))) continue;
     for (const Committer& work : works_of(who)) {
-      loops_.add(work, {started, state.committed, now});
+      loops_.add(work, {started, state.committed, now, work == who});
       last_in_loop_.insert_or_assign(work, who);
     }
   }

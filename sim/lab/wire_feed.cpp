@@ -37,7 +37,10 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
     if (!peer.lines.empty() || !continues) continue;
     history().waiter(writing.writer, ref).failed(*writing.unreachable_since, now);
   }
-  if (peer.lines.empty()) peer.started = now;
+  if (peer.lines.empty()) {
+    peer.started = now;
+    peer.topics.clear();
+  }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;
   timestamps_.opened(client.node);
@@ -46,6 +49,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
 void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
   const Client& client = *clients_.at(line);
   const NodeIndex broker = peers_[client.node].lines.at(line).broker;
+  hear_interest(client.node, request);
   reads_.requested(line, client, broker, request);
   commits_.requested(line, client.node, broker, request);
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i)
@@ -129,6 +133,12 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
 
 bool WireFeed::Writing::is_steady() const {
   return records >= 3 && last_ms - first_ms >= kStreamMs;
+}
+
+bool WireFeed::is_still_writing(const Peer& peer, PartitionRef ref) const {
+  const auto writing = peer.writing.find(ref);
+  return writing != peer.writing.end() &&
+         run_.world().now() - writing->second.last <= kStillWriting;
 }
 
 void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant since) {

@@ -93,6 +93,7 @@ class WireFeed final : public run::RealClients {
   struct Peer {
     std::map<Ledger::Line, Line> lines;  // that are open
     Instant started;                     // since when it has had one
+    std::set<std::string> topics;        // whose metadata it has asked for since then
     std::map<PartitionRef, Writing> writing;
     std::map<PartitionRef, Written> written;
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
@@ -104,11 +105,13 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   void follow_line(const Attempt& attempt, history::WriterId writer, Instant since);
   void process_ended(NodeIndex client);
+  void hear_interest(NodeIndex client, const Message& request);
   void hear_denials(NodeIndex client, const Message& response);
   void add_setback(const Work& work, Instant started);
   void end_loops(const Work& work);
   void add_doubt(PartitionRef ref, const Writing& writing, Instant until);
-  [[nodiscard]] std::vector<history::Period> counted(const Work& work) const;
+  [[nodiscard]] std::vector<history::Period> counted(const Work& loop) const;
+  [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
   void end_attempts(Ledger::Entry entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
@@ -12,8 +13,15 @@
 namespace logarium::lab {
 namespace {
 
-// For a partition's writes together, since a process may get a new client.id at each start.
+using Work = std::pair<history::WriterId, PartitionRef>;
 constexpr history::WriterId kAnyWriter = UINT32_MAX;
+constexpr PartitionIndex kAnyPartition{-1};
+
+// Each process may get a new client.id, and may fail in another partition.
+std::array<Work, 4> loops_of(const Work& work) {
+  const PartitionRef topic{work.second.topic, kAnyPartition};
+  return {work, {kAnyWriter, work.second}, {work.first, topic}, {kAnyWriter, topic}};
+}
 
 }  // namespace
 
@@ -30,33 +38,49 @@ void WireFeed::add_doubt(PartitionRef ref, const Writing& writing, Instant until
 
 void WireFeed::add_setback(const Work& work, Instant started) {
   const history::Partition& partition = history().partitions().at(work.second);
-  const Instant now = run_.world().now();
-  loops_.add({kAnyWriter, work.second}, {started, partition.acked, now});
-  if (const auto waiter = partition.waiters.find(work.first); waiter != partition.waiters.end())
-    loops_.add(work, {started, waiter->second.last_success(), now});
+  const auto waiter = partition.waiters.find(work.first);
+  for (const Work& loop : loops_of(work)) {
+    const bool own = loop.first != kAnyWriter;
+    const Instant success =
+        own && waiter != partition.waiters.end() ? waiter->second.last_success() : partition.acked;
+    loops_.add(loop, {started, success, run_.world().now(), own});
+  }
 }
 
 void WireFeed::end_loops(const Work& work) {
-  loops_.succeeded(work, run_.world().now());
-  loops_.succeeded({kAnyWriter, work.second}, run_.world().now());
+  for (const Work& loop : loops_of(work)) loops_.end(loop, run_.world().now());
 }
 
-// A process that cannot reach the leader sends nothing. One that ends at once was only a tool.
+void WireFeed::hear_interest(NodeIndex client, const Message& request) {
+  if (!protocol::is<protocol::MetadataRequest>(request)) return;
+  const auto& topics = protocol::as<protocol::MetadataRequest>(request).topics;
+  if (!topics) return;
+  for (const auto& topic : *topics) {
+    if (topic.name) peers_.at(client).topics.insert(*topic.name);
+  }
+}
+
+// A process that cannot reach the leader sends nothing. It is taken for a producer if it asked for
+// the topic, or has the id of one and did not end at once.
 void WireFeed::process_ended(NodeIndex client) {
   const Peer& peer = peers_.at(client);
-  const bool may_have_waited = run_.world().now() - peer.started > kLate;
+  const Instant now = run_.world().now();
   std::set<PartitionRef> refs;
   for (const auto& [ref, last] : peer.written) refs.insert(ref);
-  for (const Work& work : loops_.open_keys()) refs.insert(work.second);
+  for (const Work& work : loops_.open_keys()) {
+    if (work.second.partition != kAnyPartition) refs.insert(work.second);
+  }
   for (const PartitionRef ref : refs) {
-    if (history().partitions().at(ref).deleted) continue;
-    const auto own = peer.written.find(ref);
-    const Written last = own == peer.written.end() ? Written{kAnyWriter, {}} : own->second;
-    const bool failed = last.ended >= peer.started && last.unacked;
-    const bool active =
-        loops_.is_open({last.writer, ref}) ||
-        (last.writer != kAnyWriter && peer.started - last.ended <= history::kLoopGap);
-    if (failed || (active && may_have_waited && cannot_connect(client, ref)))
+    const history::Partition& partition = history().partitions().at(ref);
+    const bool known = peer.written.contains(ref);
+    const Written last = known ? peer.written.at(ref) : Written{kAnyWriter, {}};
+    const bool wrote = known && last.ended >= peer.started;
+    const bool follows = loops_.is_open({last.writer, ref}, peer.started) ||
+                         (known && peer.started - last.ended <= history::kLoopGap);
+    const bool produces =
+        peer.topics.contains(partition.topic) || (known && now - peer.started > kLate);
+    const bool active = wrote ? is_still_writing(peer, ref) : follows && produces;
+    if (!partition.deleted && ((wrote && last.unacked) || (active && cannot_connect(client, ref))))
       add_setback({last.writer, ref}, peer.started);
   }
 }
@@ -72,7 +96,7 @@ void WireFeed::hear_denials(NodeIndex client, const Message& response) {
       const auto last = peer.written.find(ref);
       if (last == peer.written.end()) continue;
       const Work work{last->second.writer, ref};
-      if (loops_.is_open(work) || now - last->second.ended <= history::kLoopGap)
+      if (loops_.is_open(work, now) || now - last->second.ended <= history::kLoopGap)
         add_setback(work, now);
     }
   }
@@ -101,19 +125,23 @@ Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const
   return hidden > history::kStall ? hidden : Duration{};
 }
 
-std::vector<history::Period> WireFeed::counted(const Work& work) const {
-  const history::Partition& partition = run_.history().partitions().at(work.second);
+std::vector<history::Period> WireFeed::counted(const Work& loop) const {
+  const auto& [writer, ref] = loop;
+  const auto& all = run_.history().partitions();
   std::vector<history::Period> out;
-  for (const auto& [writer, waiter] : partition.waiters) {
-    if (work.first != kAnyWriter && work.first != writer) continue;
-    for (const history::Period& one : waiter.periods(run_.world().now())) out.push_back(one);
+  for (auto at = all.lower_bound(ref); at != all.end() && at->first.topic == ref.topic; ++at) {
+    for (const auto& [id, waiter] : at->second.waiters) {
+      if (writer != kAnyWriter && writer != id) continue;
+      for (const history::Period& one : waiter.periods(run_.world().now())) out.push_back(one);
+    }
+    if (ref.partition != kAnyPartition) break;
   }
   return out;
 }
 
 void WireFeed::add_doubtful_waits_to(run::Evidence& evidence) const {
   const auto topic_of = [this](const Work& work) -> const std::string& {
-    return run_.history().partitions().at(work.second).topic;
+    return run_.history().partitions().lower_bound(work.second)->second.topic;
   };
   auto periods = unconnected_;
   for (const auto& [client, peer] : peers_) {
@@ -126,8 +154,7 @@ void WireFeed::add_doubtful_waits_to(run::Evidence& evidence) const {
   std::map<std::string, Duration> in_loops;
   for (const auto& [work, loops] : loops_.all(run_.world().now())) {
     std::vector<history::Period> known = counted(work);
-    if (periods.contains(work))
-      known.insert(known.end(), periods[work].begin(), periods[work].end());
+    known.insert(known.end(), periods[work].begin(), periods[work].end());
     const Duration before = time_covered(known);
     known.insert(known.end(), loops.begin(), loops.end());
     const Duration more = time_covered(known) - before;

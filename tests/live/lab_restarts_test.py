@@ -15,9 +15,9 @@ LIVES, DOWN_S = 3, 2
 LOOP = 'again and again'
 
 
-def restarts(life, lives=LIVES):
+def restarts(life):
     """A client's connections end with its last reference."""
-    for number in range(lives):
+    for number in range(LIVES):
         life(number)
         time.sleep(DOWN_S)
 
@@ -30,10 +30,11 @@ def not_within_downtime(lab, count):
     same(lab.judge(expect={'at most': {count: 300}})['verdict'], 'pass')
 
 
-def send(lab, name='shop', timeout_ms=800, **more):
+def send(lab, name='shop', timeout_ms=60_000, partition=0):
     results = []
-    shop = confluent_kafka.Producer(config(lab, name, message_timeout_ms=timeout_ms, **more))
-    shop.produce('orders', str(time.time_ns()), on_delivery=lambda error, _: results.append(error))
+    shop = confluent_kafka.Producer(config(lab, name, message_timeout_ms=timeout_ms))
+    shop.produce('orders', str(time.time_ns()), partition=partition,
+                 on_delivery=lambda error, _: results.append(error))
     same(shop.flush(PATIENCE_S), 0)
     return results[0]
 
@@ -45,27 +46,46 @@ def refuse(api, error):
 REFUSED = refuse('Produce', 'TOPIC_AUTHORIZATION_FAILED')
 
 
-@with_each('refused', 'new ids', 'cut off')
+@with_each('refused', 'new ids', 'other partitions', 'cut off')
 def test_a_producer_in_a_crash_loop(how):
-    with Lab() as lab:
+    with Lab('--topic', 'orders:3') as lab:
         place(lab, range(3))
         cut = {'cut': {'from': 'client(shop)', 'to': 'leader(orders-0)'}}
         lab.fault(cut if how == 'cut off' else REFUSED)
         restarts(lambda number: check(
             send(lab, f'shop-{number}' if how == 'new ids' else 'shop',
-                 800 if how == 'cut off' else 60_000), 'an error'))
+                 800 if how == 'cut off' else 60_000,
+                 number if how == 'other partitions' else 0), 'an error'))
         not_within_downtime(lab, WRITES)
 
 
 def test_successes_between_failures_are_no_crash_loop():
     def life(_):
         lab.fault(REFUSED)
-        check(send(lab, timeout_ms=60_000), 'an error')
+        check(send(lab), 'an error')
         lab.heal()
-        same(send(lab, timeout_ms=60_000), None)
+        same(send(lab), None)
 
     with Lab() as lab:
         restarts(life)
+        check(LOOP not in lab.judge()['report'], 'no loop')
+
+
+def test_tools_during_an_outage_are_no_crash_loop():
+    with Lab() as lab:
+        place(lab, range(3))
+        lab.fault({'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
+        check(send(lab, timeout_ms=800), 'an error')
+        restarts(lambda _: confluent_kafka.Producer(config(lab, 'monitor')).list_topics())
+        check(LOOP not in lab.judge()['report'], 'no loop')
+
+
+def test_failures_of_different_clients_long_apart_are_no_crash_loop():
+    with Lab() as lab:
+        lab.fault(REFUSED)
+        check(send(lab, 'one'), 'an error')
+        time.sleep(12)
+        check(send(lab, 'other'), 'an error')
         check(LOOP not in lab.judge()['report'], 'no loop')
 
 
