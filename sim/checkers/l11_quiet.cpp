@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <map>
 #include <string_view>
+#include <utility>
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_cluster.hpp"
@@ -34,7 +36,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
     } else if (note.is<note::ControllerKnown>()) {
       if (state.node(at.node).controls()) times_[kElections].push_back(at.time);
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
-      take(at, *committed);
+      take(at, *committed, *state.find(committed->partition));
     } else if (const auto* reset = note.get_if<note::PositionReset>()) {
       // Retention may overtake a consumer again and again while a backlog is written (R16).
       if (reset->cause == note::ResetCause::kOutOfRange && reset->to > reset->from) return;
@@ -64,7 +66,8 @@ class QuietTail final : public CheckerOf<QuietTail> {
     }
     const Duration tail = moment.time - *moment.healed_since;
     const Instant from = moment.time - tail / 3;
-    if (from < *moment.healed_since + LivenessBounds::of(world).replication) return;
+    const Duration replication = LivenessBounds::of(world).replication;
+    if (from < *moment.healed_since + replication) return;
     findings.checked(kQuietTail);
     if (!moment.chatter.empty()) {
       report(findings, moment_of(moment, {}),
@@ -74,7 +77,8 @@ class QuietTail final : public CheckerOf<QuietTail> {
     const bool groups_settled = from >= *moment.healed_since + groups_settle(state, world);
     for (std::size_t kind = 0; kind < kKinds; ++kind) {
       if (kind == kRebalances && !groups_settled) continue;
-      const std::size_t count = kind == kResets ? most_resets(from) : since(times_[kind], from);
+      std::size_t count = kind == kResets ? most_resets(from) : since(times_[kind], from);
+      if (kind == kIsrs) count += returns(from, *moment.healed_since + replication);
       if (count <= kMost) continue;
       report(findings, moment_of(moment, {}),
              {fmt::format("the healed cluster does not converge: {} continue", kNames[kind]),
@@ -119,13 +123,29 @@ class QuietTail final : public CheckerOf<QuietTail> {
     return most;
   }
 
-  // The controller moves leadership back to the preferred replicas in its own time.
-  void take(const ClusterState::At& at, const note::PartitionCommitted& committed) {
+  // A follower may take any time to copy its log, so its entry counts only after a late exit.
+  [[nodiscard]] std::size_t returns(Instant from, Instant late) const {
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < expansions_.size(); ++i)
+      count += expansions_[i].at >= from && expansions_[i].shrunk >= late ? 1U : 0U;
+    return count;
+  }
+
+  // The controller moves leadership back to the preferred replicas in its own time, and completes
+  // a reassignment when its logs are copied.
+  void take(const ClusterState::At& at, const note::PartitionCommitted& committed,
+            const PartitionState& partition) {
+    Isr& isr = isrs_[committed.partition];
+    const int size = std::popcount(committed.isr.value());
+    const bool grew = std::exchange(isr.size, size) < size;
     switch (committed.election) {
       case note::ElectionKind::kInitial:
       case note::ElectionKind::kPreferred:
         return;
       case note::ElectionKind::kKeep:
+        if (partition.placed == at.time) return;
+        if (grew) return expansions_.push_back({at.time, isr.shrunk});
+        isr.shrunk = at.time;
         times_[kIsrs].push_back(at.time);
         return;
       case note::ElectionKind::kClean:
@@ -138,7 +158,17 @@ class QuietTail final : public CheckerOf<QuietTail> {
     }
   }
 
+  struct Isr {
+    int size = 0;
+    Instant shrunk{0};  // last
+  };
+  struct Expansion {
+    Instant at, shrunk;
+  };
+
   std::array<Times, kKinds> times_;
+  std::map<PartitionRef, Isr> isrs_;
+  ChunkedVector<Expansion, 64> expansions_;
   std::map<std::pair<NodeIndex, PartitionRef>, Times> resets_;
 };
 

@@ -37,7 +37,7 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
                           {moment.event, partition.ref, {}, name_of(id)});
           continue;
         }
-        check_in_sync(state, partition, id, moment, bound, findings);
+        check_in_sync(state, world, partition, id, moment, bound, findings);
       }
       check_committed(partition, *leader, moment, bound, findings);
     }
@@ -55,8 +55,9 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
                ? Instant{0}
                : replica->written;
   }
-  void check_in_sync(const ClusterState& state, const PartitionState& partition, NodeId id,
-                     const Moment& moment, Duration bound, Findings& findings) const {
+  void check_in_sync(const ClusterState& state, const world::World& world,
+                     const PartitionState& partition, NodeId id, const Moment& moment,
+                     Duration bound, Findings& findings) const {
     const NodeState* node = state.server(id);
     const bool alive =
         node != nullptr && node->up && !node->fenced && !node->in_controlled_shutdown;
@@ -64,7 +65,9 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
     const Instant since =
         std::max({partition.changed, partition.placed, node->started, node->registration_changed,
                   last_progress(partition, id, bound)});
-    if (!overdue(moment, since, bound)) return;
+    if (!overdue(moment, since, bound) ||
+        !overdue(moment, last_throttled_copy(state, world, partition, id), bound))
+      return;
     report(
         findings, moment_of(moment, *state.server_index(id)),
         {fmt::format("{} is running but does not rejoin the ISR of {}", name_of(id),

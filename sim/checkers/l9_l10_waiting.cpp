@@ -134,7 +134,11 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
           target->log_end < partition.ghost_end)
         since = std::max(since, target->written);
     }
-    if (!overdue(moment, since, bound)) return;
+    const auto awaits_turn = [&](NodeId id) {
+      return !overdue(moment, last_throttled_copy(state, world, partition, id), bound);
+    };
+    if (!overdue(moment, since, bound) || std::ranges::any_of(placed->replicas, awaits_turn))
+      return;
     const ReplicaState* leader = partition.replica(*placed->leader);
     for (const ReplicaState& replica : partition.states) {
       if (leader != nullptr && !partition.in(partition.isr, replica.id) &&

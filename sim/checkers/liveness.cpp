@@ -138,6 +138,26 @@ bool kept_out_by_rot(const world::World& world, const PartitionState& partition,
          (follower.log_end < leader.log_end && serves_rot(world, partition.ref, leader.node));
 }
 
+Instant last_throttled_copy(const ClusterState& state, const world::World& world,
+                            const PartitionState& partition, NodeId follower) {
+  const auto copies = [&world](const PartitionState& one, const ReplicaState& replica) {
+    if (replica.log_end >= one.ghost_end || one.in(one.isr, replica.id)) return false;
+    const replica::Partition* own = partition_at(world, one.ref, replica.node);
+    return own != nullptr && (own->topic().throttled_as_leader.lists(one.ref.partition) ||
+                              own->topic().throttled_as_follower.lists(one.ref.partition));
+  };
+  Instant last{0};
+  const ReplicaState* own = partition.replica(follower);
+  if (own == nullptr || !copies(partition, *own)) return last;
+  for (const PartitionState& other : state.partitions()) {
+    for (const ReplicaState& replica : other.states) {
+      if (&replica != own && replica.written > last && copies(other, replica))
+        last = replica.written;
+    }
+  }
+  return last;
+}
+
 std::optional<Duration> lasted(const Moment& moment, Instant since) {
   if (!moment.healed()) return std::nullopt;
   return moment.time - std::max(since, *moment.healed_since);

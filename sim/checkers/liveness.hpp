@@ -81,6 +81,11 @@ struct LivenessBounds {
 [[nodiscard]] bool kept_out_by_rot(const world::World& world, const PartitionState& partition,
                                    const ReplicaState& leader, const ReplicaState& follower);
 
+// Throttled followers share one rate, so each may wait long for its turn. If the replica is one of
+// them and lacks committed records, this is when any of them last got records; otherwise 0.
+[[nodiscard]] Instant last_throttled_copy(const ClusterState& state, const world::World& world,
+                                          const PartitionState& partition, NodeId follower);
+
 // How long something that began at `since` has been so in the healed cluster: from the later of
 // that and the heal until now. Empty when the run is not judged by liveness.
 [[nodiscard]] std::optional<Duration> lasted(const Moment& moment, Instant since);

@@ -178,7 +178,7 @@ std::optional<GhostCut> loss_of_all_copies(const PartitionState& partition,
                                            const ClusterState::At& at) {
   // A broker may have deleted its replica before a controller reports the deletion.
   const auto is_gone = [&partition](NodeId id) { return partition.replica(id) == nullptr; };
-  if (std::ranges::any_of(partition.replicas, is_gone)) return std::nullopt;
+  if (std::ranges::any_of(partition.protection.replicas, is_gone)) return std::nullopt;
   GhostCut cut;
   cut.from = partition.ghost_start;
   for (const ReplicaState& replica : partition.states)

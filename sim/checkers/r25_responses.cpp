@@ -73,7 +73,9 @@ void check_answer(const AnsweredPartition& p,
   std::int64_t offset = end.value(), timestamp = told.timestamp;
   if (asked.timestamp != kLatestOffset) {
     // There is no answer if the greatest timestamp is deleted or not committed.
-    const bool greatest = asked.timestamp == kMaxTimestamp && told.offset >= 0;
+    const bool whole = p.log.segments()[0].base == p.then.start && end == p.log.pending_end() &&
+                       p.log.compacted_end() <= p.then.start && !p.log.identity().config->compacted;
+    const bool greatest = asked.timestamp == kMaxTimestamp && (told.offset >= 0 || whole);
     if ((asked.timestamp < 0 && !greatest) || p.log.size_bytes() > kScannedBytesMax) return;
     offset = timestamp = -1;
     const bool read = p.read(p.then.start, end, [&](const protocol::Batch& batch) {

@@ -186,6 +186,17 @@ class Followers(Case):
         for quiesce, verdict in ('75s', 'inconclusive'), ('150s', 'pass'):
             self.assertEqual(result(quiesce)['verdict'], verdict)
 
+    def test_partitions_wait_for_their_turn_under_a_throttle(self):
+        moves = [{'at': '12s', 'reassign': {'partition': f't-{index}', 'replicas': [1, 3]}}
+                 for index in range(24)]
+        throttle = {'at': '11s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}}
+        for quiesce, verdict in ('75s', 'inconclusive'), ('400s', 'pass'):
+            result = run(topics=[{'name': 't', 'partitions': 24, 'assignment': [[1, 2]] * 24}],
+                         clients=[producer(rate='500/s', records=5000, **{'value size': 20000})],
+                         faults=[throttle, *moves],
+                         phases=[{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': quiesce}])
+            self.assertEqual((result['verdict'], result['violations']), (verdict, []))
+
     def test_a_follower_with_a_slow_disk_leaves_the_isr_sooner(self):
         slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '40s'}}
         trial = experiment('replica.lag.time.max.ms', duration='160s', clients=[producer()],

@@ -279,6 +279,15 @@ class Properties(unittest.TestCase):
                 if lost:
                     self.assertIn(f'replication factor {wiped} tolerates', str(result))
 
+    def test_a_replica_that_never_opened_hides_no_loss(self):
+        faults = [{'at': '15s', 'for': '40s', 'crash': 'broker(2)'},
+                  {'at': '16s', 'reassign': {'partition': 't-0', 'replicas': [2]}},
+                  {'at': '20s', 'for': '30s', 'wipe': 'broker(1)'},
+                  {'at': '22s', 'delete topic': 't'}]
+        result = run(topics=[{'name': 't', 'assignment': [[1]]}], duration='90s', faults=faults,
+                     clients=[producer(rate='20/s', records=200)])
+        self.assertEqual(result['counts']['lost'], 200)
+
     def test_a_recreation_does_not_halve_the_time_without_writes(self):
         topic = {'name': 't', 'config': {'min.insync.replicas': 3}}
         stops = [{'at': at, 'for': '20s', 'stop': 'broker(3)'} for at in ('5s', '38s')]
