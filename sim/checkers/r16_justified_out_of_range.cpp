@@ -26,7 +26,8 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     if (const auto* answer = note.get_if<note::OutOfRange>()) {
       findings.checked(kJustifiedOutOfRange);
       const PartitionState* partition = state.find(answer->partition);
-      if (partition != nullptr && answer->asked > partition->ghost_end)
+      if (partition != nullptr &&
+          (answer->asked > partition->ghost_end || has_removed(*partition, at.node, answer->asked)))
         refused_[{answer->partition, answer->asked}] = at.event;
       if (answer->asked < answer->log_start || answer->asked > answer->log_end) return;
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
@@ -78,6 +79,12 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   }
 
  private:
+  // Each replica has its own retention. A leader that is deposed already has not moved the ghost.
+  static bool has_removed(const PartitionState& partition, NodeIndex node, Offset offset) {
+    return std::ranges::any_of(partition.states, [&](const ReplicaState& one) {
+      return one.node == node && one.leading && offset < one.removed_below;
+    });
+  }
   // As in Kafka, a position that an application has stored may be validated at a deposed leader,
   // and one in a re-created topic may have an epoch of the old topic.
   [[nodiscard]] bool claims_truncation(const ClusterState& state, NodeIndex node,
@@ -92,7 +99,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
                         });
   }
 
-  // The last event in which a broker refused an offset above the committed end.
+  // The last event in which a broker refused an offset above the committed end, or a removed one.
   std::map<std::pair<PartitionRef, Offset>, std::uint64_t> refused_;
   std::map<std::pair<NodeIndex, PartitionRef>, std::uint64_t> last_resets_;  // events
   std::set<std::pair<NodeIndex, PartitionRef>> from_commits_;

@@ -25,6 +25,9 @@ class Seeds(unittest.TestCase):
     def test_a_late_heartbeat_unfences_a_broker_that_has_restarted(self):
         self.assertEqual(result('ends-and-distances', 3128)['verdict'], 'pass')
 
+    def test_a_leader_that_is_deposed_already_has_removed_more_than_its_predecessor(self):
+        self.assertEqual(result('ends-and-distances', 159)['verdict'], 'pass')
+
     def test_a_coordinator_loads_a_generation_that_was_never_announced(self):
         self.assertEqual(result('expiry', 3145)['verdict'], 'pass')
 
