@@ -318,13 +318,28 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
 // The records that a sampled one stands for go to so many partitions, so the exact run connects to
 // their leaders. It matters when one stops answering: a connect times out sooner than a request.
 void Producer::connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
-                                  std::int64_t partitions) const {
-  for (partitions = std::min(partitions, config_.record_weight);
-       partitions > 0 && state.connected < topic.partitions.size(); --partitions) {
+                                  std::int64_t partitions) {
+  partitions = std::min(partitions, config_.record_weight);
+  if (partitions >= std::ssize(lanes_)) probe_for_sample(c, state);
+  for (; partitions > 0 && state.connected < topic.partitions.size(); --partitions) {
     const std::optional<NodeId> leader = topic.partitions[state.connected++].leader;
-    if (!leader) continue;
-    c.port.outbound.open(c.step(), rpc::Peer{*leader},
-                         milliseconds(config_.client.request_timeout_ms));
+    if (leader) connected(c, lane_of(*leader));
+  }
+}
+
+// The exact run always has a request at each of those brokers, so its timeouts begin with an
+// outage. A late response is the sign of one.
+void Producer::probe_for_sample(Context& c, TopicState& state) {
+  constexpr Duration kLate = milliseconds(500);
+  if (requests_.empty() || c.now() - requests_.front().sent < kLate || c.now() < state.next_probe)
+    return;
+  const Duration timeout = milliseconds(config_.client.request_timeout_ms);
+  state.next_probe = c.now() + timeout;
+  for (const Lane& lane : lanes_) {
+    const rpc::Peer peer{lane.node};
+    if (lane.in_flight > 0 || c.port.outbound.status(peer) != rpc::Outbound::Status::kUp) continue;
+    c.port.send(peer, rpc::api_versions_request(), Cookie{Machine::kProducer, kProbeReply, 0, 0},
+                {.timeout = timeout});
   }
 }
 

@@ -84,6 +84,7 @@ class Producer {
     KeylessPartitioner partitioner;
     std::vector<std::uint32_t> slots;  // index into partitions_ per partition, or kNoSlot
     std::size_t connected = 0;         // partitions that connect_for_sample() has passed
+    Instant next_probe{0};             // see probe_for_sample()
     void describe(StateVisitor& v) const;
   };
   // A broker: the partitions that have something to send to it, in turn.
@@ -112,6 +113,7 @@ class Producer {
     std::uint64_t number = 0;
     NodeId node;
     std::vector<SentBatch> batches;
+    Instant sent;
     void describe(StateVisitor& v) const;
   };
   // At `when` the batch may be sent (linger or backoff over); without a slot: only look again.
@@ -147,7 +149,8 @@ class Producer {
                                                      const TopicInfo& topic);
   void measure_loads(Instant now, const TopicState& state, const TopicInfo& topic);
   void connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
-                          std::int64_t partitions) const;
+                          std::int64_t partitions);
+  void probe_for_sample(Context& c, TopicState& state);
   OutBatch* open_batch(Context& c, std::uint32_t slot, CommandId command, std::size_t record_bytes);
   OutBatch* batch_with_room(Context& c, std::uint32_t slot, const protocol::NewRecord& record);
   void refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);

@@ -305,7 +305,7 @@ void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batc
     if (const auto version = transactions_->produce_version()) options.version = version;
   }
   const std::uint64_t number = next_request_++;
-  requests_.push_back({number, node, std::move(batches)});
+  requests_.push_back({number, node, std::move(batches), c.now()});
   ++lane_of(node).in_flight;
   c.port.send(rpc::Peer{node}, std::move(request),
               Cookie{Machine::kProducer, kProduceReply, 0, number}, options);

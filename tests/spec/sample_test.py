@@ -132,6 +132,17 @@ class Sampling(unittest.TestCase):
         for factor in 1, 100:
             self.assertLess(self.outcome(model, factor)['counts']['seconds without reads'], 3)
 
+    def test_a_producer_times_out_at_all_dead_brokers_at_once(self):
+        model = scenario({'count': 8, 'rate': '800/s', 'keys': {'uniform': [0, 9999]},
+                          'value size': '100B'}, duration='120s', phases=[{'chaos': '80s'}],
+                         cluster={'brokers': 12, 'racks': ['a', 'b', 'c']},
+                         faults=[{'at': '30s', 'for': '40s', 'power loss': 'rack(a)'}])
+        model['topics'][0]['partitions'] = 24
+        waits = self.outcome(model, 100)['availability']['without_acks']
+        # The first record after the fault, the one that finds it late, and request.timeout.ms.
+        ends = [one['to_s'] for wait in waits for one in wait['stretches']]
+        self.assertLess(max(ends), 2 + 30 + 5 + 30)
+
     def test_no_limit_passes_behind_a_bottleneck(self):
         for fault in ({'disk slow': {'target': 'brokers', 'by': '20ms'}},
                       {'disk full': 'leader(t-0)', 'for': '2s'},
