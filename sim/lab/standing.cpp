@@ -125,6 +125,10 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
     const bool served = has_sasl ? client.authenticated : !has_only_greeted(client);
     any_served = any_served || served;
     if (served || stuck.size() == kToldMax) continue;
+    if (!lab.feed().was_answered(client.node)) {
+      stuck.push_back(fmt::format("client {} never got a response", printable(id)));
+      continue;
+    }
     stuck.push_back(
         fmt::format("client {} {}: {}", printable(id),
                     has_sasl ? "never authenticated" : "sent nothing after its handshake", hint));

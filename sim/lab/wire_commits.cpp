@@ -302,7 +302,8 @@ void WireCommits::process_ended(NodeIndex client, Instant started,
         (loops_.is_open(who, started) || started - state.attempt_ended <= history::kLoopGap);
     const std::optional<PartitionRef> home =
         active && now - started > kLate ? home_of(who) : std::nullopt;
-    if (!undone && !(home && cannot_connect(client, *home))) continue;
+    const bool only_joined = state.member_at >= started && loops_.is_open(who, started);
+    if (!undone && !only_joined && !(home && cannot_connect(client, *home))) continue;
     for (const Committer& work : works_of(who)) {
       loops_.add(work, {started, state.committed, now, work == who});
       last_in_loop_.insert_or_assign(work, who);

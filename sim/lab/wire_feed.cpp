@@ -74,6 +74,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
   }
   peers_[client.node].timed_out.erase(own.broker);
   peers_[client.node].unheard = false;
+  peers_[client.node].answered = run_.world().now();
   end_attempts(own.asked.front().entry);
   const Instant due = own.asked.front().due;
   own.asked.pop_front();
@@ -167,9 +168,7 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0),
       .unacked = attempt.acks != 0 && attempt.outcome != Attempt::Outcome::kAcked,
       .line = attempt.line};
-  peers_[attempt.client->node].written[attempt.partition] = {writer, now, writing.error,
-                                                             writing.unacked};
-  if (!writing.unacked) end_loops({writer, attempt.partition});
+  follow_processes(attempt, writing);
 }
 
 void WireFeed::follow_line(const Attempt& attempt, history::WriterId writer, Instant since) {
@@ -256,6 +255,10 @@ void WireFeed::look_at_servers(const history::History& history) {
     } else {
       timestamps_.lacks_leader(ref);
     }
+  }
+  if (const Instant now = run_.world().now(); leaders.empty()) {
+    const bool goes_on = leaderless_ && now - leaderless_->to <= history::kStall;
+    leaderless_ = history::Period{goes_on ? leaderless_->from : now, now};
   }
   for (const auto& peer : peers_) {
     const auto is_cut = [&](NodeIndex leader) { return is_cut_off(peer.first, leader); };

@@ -34,6 +34,9 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] const WireCommits& commits() const { return commits_; }
   [[nodiscard]] const WireTimestamps& timestamps() const { return timestamps_; }
   void add_doubtful_waits_to(run::Evidence& evidence) const;
+  [[nodiscard]] bool was_answered(NodeIndex client) const {
+    return peers_.contains(client) && peers_.at(client).answered;
+  }
   [[nodiscard]] const std::map<history::WriterId, Duration>& doubtful_latencies() const {
     return doubtful_latencies_;
   }
@@ -89,11 +92,13 @@ class WireFeed final : public run::RealClients {
     Instant ended;
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
     bool unacked = false;
+    std::int64_t processes = 0;  // that have written in a row, without a long pause
   };
   struct Peer {
     std::map<Ledger::Line, Line> lines;  // that are open
     Instant started;                     // since when it has had one
     std::set<std::string> topics;        // whose metadata it has asked for since then
+    std::optional<Instant> answered;     // last
     std::map<PartitionRef, Writing> writing;
     std::map<PartitionRef, Written> written;
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
@@ -108,7 +113,7 @@ class WireFeed final : public run::RealClients {
   void hear_interest(NodeIndex client, const Message& request);
   void hear_denials(NodeIndex client, const Message& response);
   void add_setback(const Work& work, Instant started);
-  void end_loops(const Work& work);
+  void follow_processes(const Attempt& attempt, const Writing& writing);
   void add_doubt(PartitionRef ref, const Writing& writing, Instant until);
   [[nodiscard]] std::vector<history::Period> counted(const Work& loop) const;
   [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
@@ -134,6 +139,7 @@ class WireFeed final : public run::RealClients {
   std::map<Work, std::vector<history::Period>> unconnected_;
   std::map<Work, Duration> doubts_;
   CrashLoops<Work> loops_;
+  std::optional<history::Period> leaderless_;  // the latest time in which no leader was up
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
   std::map<Work, std::map<Ledger::Line, history::Waiter>> line_waiters_;
   // When batches that have failed were first sent, by their first timestamp.

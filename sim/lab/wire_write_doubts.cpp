@@ -47,8 +47,25 @@ void WireFeed::add_setback(const Work& work, Instant started) {
   }
 }
 
-void WireFeed::end_loops(const Work& work) {
-  for (const Work& loop : loops_of(work)) loops_.end(loop, run_.world().now());
+void WireFeed::follow_processes(const Attempt& attempt, const Writing& writing) {
+  const Work work{writing.writer, attempt.partition};
+  const Instant now = run_.world().now();
+  Peer& peer = peers_.at(attempt.client->node);
+  Written& last = peer.written[attempt.partition];
+  std::int64_t processes = last.processes;
+  if (last.ended < peer.started) {
+    processes = peer.started - last.ended <= history::kLoopGap ? processes + 1 : 1;
+    // The processes that started while all brokers were down have left no trace.
+    if (last.processes > 1 && leaderless_ && last.ended <= leaderless_->from &&
+        leaderless_->from - last.ended <= history::kLoopGap &&
+        now - leaderless_->to <= history::kLoopGap) {
+      for (const Instant time : {leaderless_->from, leaderless_->to})
+        loops_.add(work, {time, last.ended, time});
+    }
+  }
+  last = {writing.writer, now, writing.error, writing.unacked, processes};
+  if (writing.unacked) return;
+  for (const Work& loop : loops_of(work)) loops_.end(loop, now);
 }
 
 void WireFeed::hear_interest(NodeIndex client, const Message& request) {
@@ -61,7 +78,7 @@ void WireFeed::hear_interest(NodeIndex client, const Message& request) {
 }
 
 // A process that cannot reach the leader sends nothing. It is taken for a producer if it asked for
-// the topic, or has the id of one and did not end at once.
+// the topic. So is one that has a producer's id or got no response at all, unless it ended at once.
 void WireFeed::process_ended(NodeIndex client) {
   const Peer& peer = peers_.at(client);
   const Instant now = run_.world().now();
@@ -77,8 +94,9 @@ void WireFeed::process_ended(NodeIndex client) {
     const bool wrote = known && last.ended >= peer.started;
     const bool follows = loops_.is_open({last.writer, ref}, peer.started) ||
                          (known && peer.started - last.ended <= history::kLoopGap);
-    const bool produces =
-        peer.topics.contains(partition.topic) || (known && now - peer.started > kLate);
+    const bool greeted = peer.answered && *peer.answered >= peer.started;
+    const bool produces = peer.topics.contains(partition.topic) ||
+                          ((known || !greeted) && now - peer.started > kLate);
     const bool active = wrote ? is_still_writing(peer, ref) : follows && produces;
     if (!partition.deleted && ((wrote && last.unacked) || (active && cannot_connect(client, ref))))
       add_setback({last.writer, ref}, peer.started);
@@ -173,7 +191,7 @@ void WireFeed::add_doubtful_waits_to(run::Evidence& evidence) const {
     if (!evidence.covers(topic)) continue;
     evidence.remarks.push_back(printable(fmt::format(
         "a producer of {} ended or was denied again and again without an acknowledgement, for up "
-        "to {} s; it may have had records to write all that time, as in a crash loop",
+        "to {} s; it may have been in a crash loop, unless a tool shares its client.id",
         topic, in_seconds(time, 1))));
   }
 }

@@ -218,7 +218,7 @@ Disk::Due Disk::run(Running& running, const FileOp& op, Instant now, FaultCounts
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
     running.slowed_by.push_back(id);
-    count(id, counts);
+    if (running.stands_for > 0) count(id, counts);
   }
   reschedule(running, now + added() * running.stands_for + running.work);
   return running.due;

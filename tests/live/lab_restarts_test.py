@@ -59,6 +59,33 @@ def test_a_producer_in_a_crash_loop(how):
         not_within_downtime(lab, WRITES)
 
 
+def test_new_ids_that_reach_no_broker():
+    with Lab() as lab:
+        first = confluent_kafka.Producer(config(lab, 'first'))
+        first.produce('orders', 'goods')
+        first.flush(PATIENCE_S)
+        lab.fault({'cut': {'from': 'clients', 'to': 'brokers'}})
+        first.produce('orders', 'more goods')
+        first.flush(0.2)
+        first.purge()
+        del first
+        restarts(lambda number: check(send(lab, f'shop-{number}', 800), 'an error'))
+        verdict = lab.judge(expect={'at most': {WRITES: (LIVES - 1) * DOWN_S - 1}})
+        report = verdict['report']
+        check(not verdict['as_expected'], report)
+        check('never got a response' in report and 'PLAINTEXT' not in report, report)
+
+
+def test_processes_that_start_while_all_brokers_are_down():
+    with Lab() as lab:
+        restarts(lambda _: same(send(lab), None))
+        lab.fault({'crash': 'brokers'})
+        time.sleep(LIVES * DOWN_S)
+        lab.heal()
+        same(send(lab), None)
+        not_within_downtime(lab, WRITES)
+
+
 def test_successes_between_failures_are_no_crash_loop():
     def life(_):
         lab.fault(REFUSED)
@@ -101,10 +128,14 @@ def test_a_producer_that_may_not_describe_its_topic():
         not_within_downtime(lab, WRITES)
 
 
-def test_a_consumer_in_a_crash_loop():
-    def life(_):
+@with_each('all commit', 'the first commits')
+def test_a_consumer_in_a_crash_loop(how):
+    def life(number):
         billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
         read(billing, 3)
+        if number > 0 and how == 'the first commits':
+            billing.close()
+            return
         try:
             billing.commit(asynchronous=False)
             check(False, 'a refusal')

@@ -46,6 +46,7 @@ class Disks(unittest.TestCase):
                      clients=[producer(rate='200/s', records=5000, config={'acks': 1}),
                               {'consumer': {'assign': 't'}}])['counts']
         self.assertTrue(200 < counts['median end-to-end latency'] < 1000, counts)
+        self.assertLess(counts['disk slow'], 2 * 30 / 0.2)  # one sync and one other at a time
 
     def test_a_stalled_disk_writes_nothing_back(self):
         self.assertEqual(lost(50, [slow(10, 41, by='600s')]), 150)
