@@ -101,9 +101,11 @@ def test_successes_between_failures_are_no_crash_loop():
 def test_tools_during_an_outage_are_no_crash_loop():
     with Lab() as lab:
         place(lab, range(3))
+        follower = next(port for broker, port in lab.ports.items() if broker != lab.leader())
+        monitor = config(lab, 'monitor', bootstrap_servers=f'127.0.0.1:{follower}')
         lab.fault({'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
         check(send(lab, timeout_ms=800), 'an error')
-        restarts(lambda _: confluent_kafka.Producer(config(lab, 'monitor')).list_topics())
+        restarts(lambda _: confluent_kafka.Producer(monitor).list_topics())
         check(LOOP not in lab.judge()['report'], 'no loop')
 
 

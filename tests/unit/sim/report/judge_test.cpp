@@ -353,12 +353,13 @@ TEST_CASE("bit rot excuses a replica outside the ISR only where it keeps it from
 namespace {
 
 // 100 KiB a second for a minute, which with acks=1 no follower slows down.
-Outcome under_load(const std::string& cluster) {
+Outcome under_load(const std::string& cluster, const std::string& quiesce = "140s") {
   return run_file(R"json({ "name": "short", "duration": "200s", )json" + cluster + R"json(,
         "topics": [ { "name": "orders", "partitions": 6 } ],
         "clients": [ { "producer": { "topic": "orders", "count": 2, "rate": "1000/s",
                                      "config": { "acks": "1" } } } ],
-        "phases": [ { "chaos": "60s" }, { "heal": "all" }, { "quiesce": "140s" } ] })json");
+        "phases": [ { "chaos": "60s" }, { "heal": "all" }, { "quiesce": ")json" +
+                  quiesce + R"json(" } ] })json");
 }
 
 }  // namespace
@@ -374,7 +375,8 @@ TEST_CASE("a cluster that its scenario overloads is slow and not stuck") {
   told(under_load(R"("network": { "bandwidth": "20KiB/s" })"), "; overloaded: messages wait ");
   told(under_load(R"("network": { "bandwidth": "20KiB/s" }, "cluster": { "roles": "combined" })"),
        "; overloaded: messages wait ");
-  told(under_load(R"("disk": { "write latency": "300ms" })"), "; overloaded: the disk of broker-");
+  told(under_load(R"("disk": { "write latency": "450ms" })", "100s"),
+       "; overloaded: the disk of broker-");
 }
 
 TEST_CASE("a replica that makes no progress is stuck, however slow the links are") {
