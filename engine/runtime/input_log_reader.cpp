@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
@@ -13,6 +14,30 @@ namespace logarium::runtime {
 namespace {
 
 constexpr std::size_t kBufferBytes = std::size_t{256} * 1024;
+
+// One in 256 damaged lengths passes its check byte, and then looks like an entry that was cut off.
+// Whether `rest` begins with a whole entry if one of its first `length_bytes` is changed.
+bool fits_with_other_length(std::vector<std::byte>& rest, std::size_t length_bytes,
+                            std::uint64_t entry) {
+  for (std::size_t changed = 0; changed < length_bytes; ++changed) {
+    const std::byte was = rest[changed];
+    for (int value = 0; value < 256; ++value) {
+      rest[changed] = static_cast<std::byte>(value);
+      std::size_t at = 0;
+      std::uint64_t length = 0;
+      if (!get_varint(rest, at, length, kLengthBytesMax) ||
+          at + kCheckBytes + length > rest.size() || rest[at] != length_check(length))
+        continue;
+      std::uint32_t stored = 0;
+      for (std::size_t i = 0; i < 4; ++i)
+        stored |= static_cast<std::uint32_t>(rest[at + 1 + i]) << (8 * i);
+      const ByteView payload = ByteView(rest).subspan(at + kCheckBytes, length);
+      if (crc32c_extend(crc_seed(entry), payload) == stored) return true;
+    }
+    rest[changed] = was;
+  }
+  return false;
+}
 
 bool has_connection(EntryKind kind) {
   switch (kind) {
@@ -207,11 +232,18 @@ InputLogReader::Found InputLogReader::read_entry() {
   for (std::size_t i = 0; i < 4; ++i) {
     stored |= static_cast<std::uint32_t>(prefix[at + 1 + i]) << (8 * i);
   }
+  std::array<std::byte, kPrefixMax> head{};
+  std::copy_n(prefix.begin(), at + kCheckBytes, head.begin());
   at_ += at + kCheckBytes;
   std::vector<std::byte> payload;
   const Result<std::size_t> got = read_payload(payload, length);
   if (!got) return NotALog{got.error().message};
-  if (payload.size() < length) return LogEnd{at + kCheckBytes + payload.size()};
+  if (payload.size() < length) {
+    std::vector<std::byte> rest(head.begin(), head.begin() + at + kCheckBytes);
+    rest.insert(rest.end(), payload.begin(), payload.end());
+    if (!fits_with_other_length(rest, at, entries_)) return LogEnd{rest.size()};
+    return damage("length", fmt::format("{} is not that of the entry", length));
+  }
   const std::uint32_t crc = crc32c_extend(crc_seed(entries_), payload);
   if (crc != stored) return locate(std::move(payload), stored);
   return Bytes(std::move(payload));

@@ -223,6 +223,35 @@ TEST_CASE("an entry that is missing or stands elsewhere is damage") {
   CHECK(std::get<LogDamage>(step).input == 1);
 }
 
+TEST_CASE("a damaged length that fits its check byte by chance is no cut") {
+  int by_chance = 0;
+  for (std::int64_t later = 0; later < 32; ++later) {
+    Written written;
+    REQUIRE(written.log.start(some_start()).ok());
+    const std::size_t first = written.sink.bytes.size();
+    written.append(Now{Instant{kFirst.monotonic.ns + later}, kFirst.wall}, Wake{});
+    written.append(kLater, ShutdownRequested{});
+    for (int change = 1; change < 256; ++change) {
+      std::vector<std::byte> bytes = written.sink.bytes;
+      bytes[first] ^= static_cast<std::byte>(change);
+      MemorySource source(bytes);
+      InputLogReader reader(source);
+      static_cast<void>(reader.start());
+      REQUIRE(std::holds_alternative<LogDamage>(reader.next()));
+      const auto low = std::to_integer<std::uint64_t>(bytes[first]);
+      const auto high = std::to_integer<std::uint64_t>(bytes[first + 1]);
+      if (low >= 128 && high < 128 && bytes[first + 2] == length_check(low - 128 + high * 128))
+        ++by_chance;
+      if (low >= 128 && high >= 128) {
+        const auto third = std::to_integer<std::uint64_t>(bytes[first + 2]);
+        const std::uint64_t length = low - 128 + (high - 128) * 128 + third * 128 * 128;
+        if (third < 128 && bytes[first + 3] == length_check(length)) ++by_chance;
+      }
+    }
+  }
+  CHECK(by_chance > 0);
+}
+
 TEST_CASE("a config that only another version knows is no damage") {
   Written written;
   REQUIRE(written.log.start(some_start()).ok());
