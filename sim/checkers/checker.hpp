@@ -26,6 +26,8 @@ class World;
 
 namespace logarium::checkers {
 
+inline constexpr Duration kAuditInterval = milliseconds(500);
+
 // Where checkers leave what they found. Bounded: after kViolationsMax more are only counted, except
 // the first of each property.
 class Findings {
@@ -134,7 +136,7 @@ class Checker {
   [[nodiscard]] virtual bool watches_servers() const = 0;
   // A request has arrived at a server, or it has responded. After the notes of that event.
   virtual void on_exchange(const Exchange& /*exchange*/, Findings& /*findings*/) {}
-  // After an event of a server, at most twice per simulated second: for what must always hold, and
+  // After an event of a server, at most once per kAuditInterval: for what must always hold, and
   // costs too much to check at each event.
   virtual void audit(const ServerStep& /*step*/, const OpenRequests& /*open*/,
                      Findings& /*findings*/) {}

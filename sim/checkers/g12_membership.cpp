@@ -10,6 +10,7 @@
 #include "engine/base/note_group.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/topic_lists.hpp"
 #include "engine/server/server_node.hpp"
@@ -52,7 +53,9 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const ApiKey api = e.request.api();
     const bool answered_at_once = e.is_immediate() && e.response != nullptr;
     if (api == ApiKey::kJoinGroup) {
-      coordinators_[e.at.node].steps.classic_member_joins(e.asked<JoinGroupRequest>().group_id);
+      const auto* group = group_with_member(e, e.asked<JoinGroupRequest>());
+      if (auto wrong = coordinators_[e.at.node].steps.classic_member_joins(e, group))
+        report(findings, e.at, *std::move(wrong));
       if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
         check_join(e, findings);
     } else if (api == ApiKey::kConsumerGroupHeartbeat) {
@@ -90,6 +93,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         const std::pair key(group.number(), group.generation());
         const std::size_t size = known.sizes[key] = group.members().size();
         findings.checked(kMembershipFollowed);
+        if (!before.contains(key)) check_subscribed(step, group, findings);
         if (!before.contains(key) || before.at(key) <= size) continue;
         report(findings, step.at,
                {fmt::format("group {} lost a member without a rebalance", id),
@@ -120,6 +124,21 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
           {fmt::format("group {} is stable, but a member lacks its target assignment", group.id()),
            fmt::format("its target of {} partitions", member.target.size()),
            fmt::format("{} assigned partitions", member.reading.assigned.size())});
+    }
+  }
+
+  // A static member may return with other topics, and causes no rebalance.
+  void check_subscribed(const ServerStep& step, const group::Group& group,
+                        Findings& findings) const {
+    if (!group.is_of_consumers() || !group.protocol()) return;
+    for (const auto& [number, member] : group.members().all()) {
+      const auto told = protocol::decode_subscription(member.metadata(*group.protocol()));
+      if (!told || member.instance_id) continue;
+      const auto is_known = [&group](const std::string& topic) { return group.subscribes(topic); };
+      if (std::ranges::all_of(told.value().topics, is_known)) continue;
+      return report(findings, step.at,
+                    {fmt::format("group {} does not know all topics of a member", group.id()),
+                     "the offsets of its topics are kept", "they may expire or be deleted"});
     }
   }
 
@@ -166,12 +185,14 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (delay && delay->left > Duration{}) return;
     checked.insert(group->ref());
     std::map<Uuid, std::size_t> assigned;
+    std::set<std::string> topics;
     for (const auto& [id, member] : group->members()) {
       for (const PartitionRef& partition : member.target) ++assigned[partition.topic];
+      topics.insert(member.about.subscribed_topic_names.begin(),
+                    member.about.subscribed_topic_names.end());
     }
     findings.checked(kMembershipFollowed);
-    for (const std::string& name :
-         group->members().at(request.member_id).about.subscribed_topic_names) {
+    for (const std::string& name : topics) {
       const metadata::Topic* topic = e.server.image()->topic(name);
       if (topic == nullptr || assigned[topic->id] == topic->partitions.size()) continue;
       return report(findings, e.at,

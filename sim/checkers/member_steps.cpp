@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "engine/metadata/image.hpp"
+#include "engine/protocol/consumer_protocol.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/member_exchange.hpp"
 
@@ -15,14 +17,27 @@ bool claims(const group::Reading& reading, PartitionRef partition) {
          std::ranges::binary_search(reading.revoking, partition);
 }
 
-// A partition stays with its member until a heartbeat no longer lists it.
-std::optional<Words> check_released(const Exchange& e, const group::Reading& before,
-                                    const group::Reading& now) {
-  const MemberRequest request = member_requests(*e.request.frame.body).front();
-  for (const PartitionRef partition : request.owned.value_or(std::set<PartitionRef>{})) {
+std::set<PartitionRef> owned_in(const Exchange& e, const protocol::JoinGroupRequest& request) {
+  std::set<PartitionRef> out;
+  if (request.protocols.empty()) return out;
+  const auto told = protocol::decode_subscription(request.protocols.front().metadata);
+  if (!told) return out;
+  for (const auto& one : told.value().owned_partitions) {
+    const metadata::Topic* topic = e.server.image()->topic(one.topic);
+    for (const std::int32_t index : one.partitions) {
+      if (topic != nullptr) out.insert({topic->id, PartitionIndex(index)});
+    }
+  }
+  return out;
+}
+
+// A partition stays with its member until a request no longer lists it.
+std::optional<Words> check_released(const std::string& group, const std::set<PartitionRef>& owned,
+                                    const group::Reading& before, const group::Reading& now) {
+  for (const PartitionRef partition : owned) {
     if (!claims(before, partition) || claims(now, partition)) continue;
-    return Words{fmt::format("group {} released {} while a member reported that it owns it",
-                             request.group, name_of(partition)),
+    return Words{fmt::format("group {} released {} while a member reported that it owns it", group,
+                             name_of(partition)),
                  "the partition is assigned or being revoked", "it is free for another member"};
   }
   return std::nullopt;
@@ -67,8 +82,24 @@ std::optional<Words> MemberSteps::check_instance(Group& known, const group::Cons
                "UNRELEASED_INSTANCE_ID", "a new member with its instance id"};
 }
 
+std::optional<Words> MemberSteps::classic_member_joins(const Exchange& e,
+                                                       const group::ConsumerGroup* group) {
+  const auto& request = e.asked<protocol::JoinGroupRequest>();
+  // It may take over an id or an instance id.
+  groups_.erase(request.group_id);
+  if (e.response != nullptr) return std::nullopt;
+  auto& members = classic_[request.group_id];
+  if (group == nullptr || !queued_.empty() || members.size() > 2 * group->members().size())
+    members.clear();
+  if (group == nullptr) return std::nullopt;
+  const group::Reading& now = group->members().at(request.member_id).reading;
+  const group::Reading before = std::exchange(members[request.member_id], now);
+  if (before.epoch != now.epoch && before.epoch != now.previous_epoch) return std::nullopt;
+  return check_released(group->id(), owned_in(e, request), before, now);
+}
+
 std::optional<Words> MemberSteps::arrived(const Exchange& e, const group::ConsumerGroup& group) {
-  if (!queued_.empty()) groups_.clear();
+  if (!queued_.empty()) groups_.clear(), classic_.clear();
   std::erase_if(queued_, [&e](ConnectionId one) { return !e.server.has_queued_requests(one); });
   const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
   const group::ConsumerMember& member = group.members().at(request.member_id);
@@ -93,7 +124,8 @@ std::optional<Words> MemberSteps::arrived(const Exchange& e, const group::Consum
   if (auto wrong = check_acquired(group, request.member_id, before)) return wrong;
   if (request.member_epoch > 0 && before.epoch > 0) {
     last.changed = before.assigned != now.assigned;
-    if (auto wrong = check_released(e, before, now)) return wrong;
+    const auto owned = member_requests(request).front().owned.value_or(std::set<PartitionRef>{});
+    if (auto wrong = check_released(group.id(), owned, before, now)) return wrong;
     for (const PartitionRef partition : before.assigned) {
       const auto since = before.assignment_epoch(partition), seen = now.assignment_epoch(partition);
       if (!since || !seen || since == seen) continue;

@@ -18,9 +18,9 @@ class MemberSteps {
  public:
   // A request that may change a member waits on this connection. No exchange will show it.
   void request_queued(ConnectionId connection) { queued_.insert(connection); }
-  // A classic member may take over an id or an instance id.
-  void classic_member_joins(const std::string& group) { groups_.erase(group); }
-  // These return the violation, if there is one. `group` has the heartbeat's member.
+  // These return the violation, if there is one. `group` has the request's member, or is null.
+  [[nodiscard]] std::optional<Words> classic_member_joins(const Exchange& e,
+                                                          const group::ConsumerGroup* group);
   [[nodiscard]] std::optional<Words> arrived(const Exchange& e, const group::ConsumerGroup& group);
   [[nodiscard]] std::optional<Words> answered(const Exchange& e, const group::ConsumerGroup& group);
 
@@ -42,6 +42,7 @@ class MemberSteps {
                                              const std::string& id);
 
   std::map<std::string, Group> groups_;
+  std::map<std::string, std::map<std::string, group::Reading>> classic_;  // by group and member
   std::set<ConnectionId> queued_;
 };
 

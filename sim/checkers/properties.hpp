@@ -99,9 +99,10 @@ inline constexpr Property kResponsesMatchLog{
     "and to a fuzzer's Produce and Fetch, agree with its log."};
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
-    "A log has no gap or damaged batch, its indexes and leader epochs agree with their "
-    "batches, and it uses its topic's current configs. Its files end with its last batch, which "
-    "has the same CRC on all replicas. Its checkpoints of epochs and of the cleaner are true."};
+    "A log has no gap or damaged batch, its indexes and leader epochs agree with their batches, "
+    "and it uses its topic's current configs, also flush.messages. Its files end with its last "
+    "batch, which has the same CRC on all replicas. Its checkpoints of epochs and of the cleaner "
+    "are true."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases. A "
@@ -194,9 +195,9 @@ inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "
     "no heartbeat or commit from a former member or generation, nor a tool's commit while it has "
-    "members. A KIP-848 member is sent each "
-    "change of its assignment, and keeps its instance id, its assignment epochs and the partitions "
-    "that it reports. It gets none that another member still has."};
+    "members. A KIP-848 member is sent each change of its assignment, and keeps its instance id, "
+    "its assignment epochs and the partitions that it reports. It gets none that another member "
+    "still has."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "
@@ -221,8 +222,8 @@ inline constexpr Property kRisingEpochs{
 inline constexpr Property kTransactionStates{
     "T7", "a transaction coordinator follows its log",
     "A coordinator's state and responses agree with its committed log, whose records follow "
-    "Kafka's state machine. It aborts a transaction only in a new epoch, and not before its "
-    "timeout."};
+    "Kafka's state machine. It aborts a transaction only in a new epoch. It does so soon after "
+    "its timeout, and not before."};
 inline constexpr Property kQuorumLeaderKnown{
     "L1", "the quorum finds a leader",
     "Soon after the last fault, the metadata quorum has a leader that every running server knows."};

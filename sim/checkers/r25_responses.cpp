@@ -135,6 +135,21 @@ void check_answer(const AnsweredPartition& p,
   }
 }
 
+// A leader may change a batch's codec and timestamps, and nothing of this.
+std::vector<std::optional<std::string>> content_of(const protocol::Batch& batch) {
+  std::vector<std::optional<std::string>> out;
+  const auto add = [&out](const std::optional<ByteView>& bytes) {
+    out.push_back(bytes ? std::optional(std::string(text_of(*bytes))) : std::nullopt);
+  };
+  protocol::RecordReader reader(batch);
+  for (protocol::RecordView record; reader.next(record);) {
+    add(record.key), add(record.value);
+    for (const protocol::HeaderView& header : record.headers)
+      add(view_of(header.key)), add(header.value);
+  }
+  return out;
+}
+
 void check_answer(const AnsweredPartition& p,
                   const protocol::ProduceRequest::PartitionProduceData& asked,
                   const protocol::ProduceResponse::PartitionProduceResponse& told) {
@@ -145,8 +160,12 @@ void check_answer(const AnsweredPartition& p,
     return;
   for (const protocol::Batch& stored : p.batches(base, 1)) {
     const protocol::Batch& sent = asked.records->front();
-    if (stored.base_offset == base && batch_identity_text(stored) == batch_identity_text(sent))
+    if (stored.base_offset == base && batch_identity_text(stored) == batch_identity_text(sent)) {
+      // The response to a repeated sequence names the first batch, whatever its content.
+      if (sent.producer_id.value() < 0 && content_of(stored) != content_of(sent))
+        p.wrong("Produce", "the keys, values and headers that were sent", "other ones");
       return;
+    }
     p.wrong(
         "Produce", fmt::format("{} at offset {}", batch_identity_text(sent), base.value()),
         fmt::format("{} at offset {}", batch_identity_text(stored), stored.base_offset.value()));

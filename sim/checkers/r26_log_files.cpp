@@ -35,6 +35,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       if (changed == nullptr || changed->partition == kMetadataPartition) return;
       broker.logs.insert(changed->partition);
       broker.changed.insert(changed->partition);
+      broker.ends.erase(changed->partition);
     };
     mark(note.get_if<note::ReplicaOpened>()), mark(note.get_if<note::Truncated>());
     mark(note.get_if<note::LogStartMoved>()), mark(note.get_if<note::SegmentCompacted>());
@@ -44,15 +45,22 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     }
   }
   void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
-    constexpr int kLogsMax = 4;
+    constexpr std::size_t kLogsMax = 4;
     Broker& broker = brokers_[step.at.node];
     const metadata::ImageRef image = step.server.image();
     if (image == nullptr || step.server.broker_state() != note::BrokerState::kRunning) return;
     if (!image->configs().same_object(broker.configs)) {
       broker.configs = image->configs();
+      broker.ends.clear();
       check_configs(step, *image, broker.logs, findings);
     }
-    for (int i = 0; i < kLogsMax && !broker.changed.empty(); ++i) {
+    for (std::size_t i = 0; i < std::min(kLogsMax, broker.logs.size()); ++i) {
+      const auto next = broker.logs.upper_bound(broker.last_synced);
+      broker.last_synced = next == broker.logs.end() ? *broker.logs.begin() : *next;
+      if (const replica::Partition* replica = step.replica(broker.last_synced))
+        check_synced(step, *replica, broker, findings);
+    }
+    for (std::size_t i = 0; i < kLogsMax && !broker.changed.empty(); ++i) {
       auto next = broker.changed.upper_bound(broker.last);
       broker.last =
           broker.changed.extract(next == broker.changed.end() ? broker.changed.begin() : next)
@@ -90,7 +98,8 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
   struct Broker {
     std::set<PartitionRef> logs, changed;
     std::map<PartitionRef, Offset> compacted;  // the end of what its cleaner has rewritten
-    PartitionRef last;                         // that was compared
+    PartitionRef last, last_synced;            // that were compared
+    std::map<PartitionRef, std::pair<LeaderEpoch, Offset>> ends;  // of leaders, in an earlier audit
     metadata::Image::Configs configs;
   };
   struct Difference {
@@ -127,6 +136,22 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
             findings, step.at,
             {fmt::format("a replica of {} uses outdated configs", name_of(ref)), expected, seen});
     }
+  }
+
+  // flush.messages takes effect with a leader's next append.
+  static void check_synced(const ServerStep& step, const replica::Partition& replica,
+                           Broker& broker, Findings& findings) {
+    const log::Log& log = replica.log();
+    const std::int64_t most = log.identity().config->flush_messages;
+    if (most == INT64_MAX || replica.leader() == nullptr || !replica.leader_epoch()) return;
+    const std::pair now(*replica.leader_epoch(), log.pending_end());
+    auto& before = broker.ends.try_emplace(replica.ref(), now).first->second;
+    if (before.first != now.first) before = now;
+    if (log.log_end() <= before.second || log.log_end() - log.synced_end() < most) return;
+    tell(kLogMatchesFiles, step, replica.ref(), findings,
+         {fmt::format("the leader of {} has not synced its records", name_of(replica.ref())),
+          fmt::format("fewer than flush.messages={} unsynced records", most),
+          fmt::format("{}", log.log_end() - log.synced_end())});
   }
 
   // A wrong checkpoint does harm only after a restart, or in a later pass of the cleaner.

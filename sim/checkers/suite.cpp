@@ -246,7 +246,6 @@ void Suite::hear_of_server_step(const world::World& world, const world::EventVie
 }
 
 void Suite::watch_server(const world::World& world, const world::EventView& event) {
-  constexpr Duration kAuditInterval = milliseconds(500);
   exchanges_.hear(state_, world, event, [this](const Exchange& exchange) {
     for (const std::size_t i : interests_->servers) checkers_[i]->on_exchange(exchange, findings_);
   });

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
@@ -138,8 +139,11 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
   }
   void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
     if (step.server.transactions() == nullptr) return;
+    const OverdueIds before = std::exchange(overdue_[step.at.node], {});
     for (const auto& [index, shard] : step.server.transactions()->shards()) {
       for (const std::string& name : shard.open()) {
+        if (!shard.loading() && !shard.find(name)->pending)
+          check_timeout(step, name, *shard.find(name)->stored, before, findings);
         const replica::Partition* home =
             shard.find(name)->pending ? step.home(txn::kStateTopic, name) : nullptr;
         if (home != nullptr && home->index() == index &&
@@ -153,6 +157,31 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
 
  private:
   using Id = LoggedTransactions::Id;
+  // By id, start of the transaction and partition epoch: the audits in a row that found it overdue.
+  using OverdueIds = std::map<std::tuple<std::string, std::int64_t, PartitionEpoch>, std::int64_t>;
+
+  // Audits are counted in place of time, since a paused broker has none.
+  void check_timeout(const ServerStep& step, const std::string& name, const txn::Transaction& held,
+                     const OverdueIds& before, Findings& findings) {
+    const std::int64_t late_ms = step.world.clock(step.at.node).wall.unix_ms() -
+                                 held.started_ms.value_or(0) - held.timeout_ms;
+    if (held.state != txn::State::kOngoing || late_ms <= 0) return;
+    const replica::Partition* home = step.home(txn::kStateTopic, name);
+    if (home == nullptr || !home->partition_epoch() || !is_loaded(step, *home) ||
+        std::ssize(home->committed_isr()) < home->effective_min_isr() ||
+        step.world.input_delay(step.at.node).ns > 0)
+      return;
+    const std::tuple key(name, held.started_ms.value_or(0), *home->partition_epoch());
+    const std::int64_t audits = before.contains(key) ? before.at(key) + 1 : 0;
+    overdue_[step.at.node][key] = audits;
+    const Duration interval = milliseconds(
+        step.server.setup()
+            ->config.broker.transaction_abort_timed_out_transaction_cleanup_interval_ms);
+    if (kAuditInterval * audits <= interval * 2 + seconds(1)) return;
+    wrong(step, name, findings,
+          {"did not abort a transaction that has timed out", "an abort at its next check",
+           fmt::format("{} ms overdue: {}", late_ms, transaction_text(held))});
+  }
 
   static bool is_loaded(const ServerStep& step, const replica::Partition& home) {
     if (step.server.transactions() == nullptr) return false;
@@ -382,6 +411,7 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
   std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedTransactions>> logs_;
   std::map<TransactionRef, std::string> names_;
   std::set<TransactionRef> expired_by_fault_;
+  std::map<NodeIndex, OverdueIds> overdue_;
   std::vector<Note> notes_;  // of this event
 };
 

@@ -54,6 +54,8 @@ Batch usual_batch(const Subject& subject, const Knowledge& known, std::int64_t n
     protocol::NewRecord record{.timestamp = now_ms - random.between(0, 1500)};
     if (random.below(10) != 0) record.key = view_of(key);
     if (random.below(10) != 0) record.value = view_of(value);
+    const protocol::HeaderView header{"h", record.key};
+    if (value.size() % 4 == 0) record.headers = {&header, 1};
     builder.append(record);
   }
   return builder.build();
