@@ -248,6 +248,8 @@ class Shrinker {
   // What costs most time goes first: the length of the run, groups of settings, clients. That
   // leaves time for the many faults.
   void reduce() {
+    // Any limit is exceeded if the faults are severe enough.
+    const bool violates = kind_ == FailureKind::kViolation;
     bool any = true;
     while (any && !time_is_up()) {
       any = shorten_chaos();
@@ -255,15 +257,15 @@ class Shrinker {
       any = take_halves("clients") || any;
       any = take_halves("faults") || any;
       any = take(fewer("topics", 1)) || any;
-      any = take(fewer_settings(3)) || any;
+      any = take(fewer_settings(3, violates)) || any;
       any = take(fewer_brokers()) || any;
       any = take(fewer_controllers()) || any;
       any = take(smaller_counts()) || any;
       any = take(shorter_waits()) || any;
       any = take(lower_rates()) || any;
-      any = take(round_amounts()) || any;
+      any = take(round_amounts(violates)) || any;
       any = take(plainer_targets()) || any;
-      any = take(fewer_settings(9)) || any;
+      any = take(fewer_settings(9, violates)) || any;
     }
   }
 

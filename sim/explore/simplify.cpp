@@ -24,11 +24,18 @@ bool has(std::span<const std::string_view> names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
+// Without such a member a client would write more records.
+bool is_rate_below_default(const scenario::json::Member& one) {
+  const auto rate = scenario::parse_unit(scenario::Unit::kRate, one.value.text);
+  return one.key == "rate" && rate.ok && rate.value < scenario::Client().rate.value();
+}
+
 // Walks over all members that may be taken out, an object before what it holds, and takes out the
 // one whose turn it is.
 class MemberWalk {
  public:
-  MemberWalk(std::size_t depth, std::size_t turn) : depth_(depth), turn_(turn) {}
+  MemberWalk(std::size_t depth, bool of_faults, std::size_t turn)
+      : depth_(depth), turn_(turn), of_faults_(of_faults) {}
   // Whether it was found.
   bool take_out(Tree& scenario) {
     for (std::size_t i = 0; i < scenario.members.size(); ++i) {
@@ -37,7 +44,7 @@ class MemberWalk {
     }
     for (const std::string_view key : kLists) {
       Tree* const list = member(scenario, key);
-      if (list == nullptr) continue;
+      if (list == nullptr || (key == "faults" && !of_faults_)) continue;
       for (Tree& item : list->items) {
         if (inside(item, 2)) return true;
       }
@@ -48,7 +55,7 @@ class MemberWalk {
 
  private:
   bool at(Tree& object, std::size_t i, std::size_t depth) {
-    if (depth > depth_) return false;
+    if (depth > depth_ || is_rate_below_default(object.members[i])) return false;
     if (seen_++ == turn_) {
       object.members.erase(object.members.begin() + static_cast<std::ptrdiff_t>(i));
       return true;
@@ -63,6 +70,7 @@ class MemberWalk {
                        [&](Tree& item) { return inside(item, depth); });
   }
   std::size_t depth_, turn_;
+  bool of_faults_;
   std::size_t seen_ = 0;
 };
 
@@ -178,14 +186,14 @@ std::optional<Amount> amount_of(const Tree& value) {
 }
 
 // False when it is as round already.
-bool round_to(Tree& value, std::size_t rounding) {
+bool round_to(Tree& value, std::size_t rounding, bool may_grow) {
   const std::optional<Amount> amount = amount_of(value);
   if (!amount) return false;
   const bool is_time = amount->unit == scenario::Unit::kDuration;
   const std::int64_t step = is_time ? kTimeSteps[rounding] : kShareSteps[rounding];
   const std::int64_t half = amount->value < 0 ? -step / 2 : step / 2;
-  std::int64_t rounded = (amount->value + half) / step * step;
-  if (rounded == 0 && amount->value > 0) rounded = step;
+  std::int64_t rounded = (amount->value + (may_grow ? half : 0)) / step * step;
+  if (rounded == 0 && amount->value > 0) rounded = may_grow ? step : amount->value;
   if (rounded == amount->value) return false;
   value = Tree::of(scenario::unit_text(amount->unit, rounded));
   return true;
@@ -206,15 +214,17 @@ Simplification fewer(std::string_view list, std::size_t at_once) {
           }};
 }
 
-Simplification fewer_settings(std::size_t depth) {
+Simplification fewer_settings(std::size_t depth, bool of_faults) {
   return {"settings",
           [=](const Tree& tree) {
             Tree copy = tree;
-            MemberWalk walk(depth, ~std::size_t{0});
+            MemberWalk walk(depth, of_faults, ~std::size_t{0});
             walk.take_out(copy);
             return walk.seen();
           },
-          [=](Tree& tree, std::size_t step) { return MemberWalk(depth, step).take_out(tree); }};
+          [=](Tree& tree, std::size_t step) {
+            return MemberWalk(depth, of_faults, step).take_out(tree);
+          }};
 }
 
 Simplification fewer_brokers() {
@@ -323,15 +333,16 @@ Simplification plainer_targets() {
           }};
 }
 
-Simplification round_amounts() {
+Simplification round_amounts(bool may_grow) {
   return {"amounts",
           [](const Tree& tree) { return kRoundings * (1 + count_leaves(tree, kAmounts)); },
-          [](Tree& tree, std::size_t step) {
+          [=](Tree& tree, std::size_t step) {
             const std::vector<Tree*> all = leaves_of(tree, kAmounts);
             const std::size_t rounding = step % kRoundings;
-            if (step >= kRoundings) return round_to(*all[step / kRoundings - 1], rounding);
+            if (step >= kRoundings)
+              return round_to(*all[step / kRoundings - 1], rounding, may_grow);
             bool any = false;
-            for (Tree* one : all) any = round_to(*one, rounding) || any;
+            for (Tree* one : all) any = round_to(*one, rounding, may_grow) || any;
             return any;
           }};
 }

@@ -22,8 +22,8 @@ struct Simplification {
 // Takes out so many neighbours of a list of the scenario at once.
 [[nodiscard]] Simplification fewer(std::string_view list, std::size_t at_once);
 // Takes out settings, whole groups of them first, so that defaults hold. `depth` is how far down:
-// 1 is all of "network", 2 is "network.latency".
-[[nodiscard]] Simplification fewer_settings(std::size_t depth);
+// 1 is all of "network", 2 is "network.latency". A fault without a setting may be more severe.
+[[nodiscard]] Simplification fewer_settings(std::size_t depth, bool of_faults = true);
 // Takes out a broker; the last one gets its number.
 [[nodiscard]] Simplification fewer_brokers();
 [[nodiscard]] Simplification fewer_controllers();
@@ -36,6 +36,6 @@ struct Simplification {
 // One word for a list of nodes ("brokers"), or a shorter list.
 [[nodiscard]] Simplification plainer_targets();
 // "5s" for "5123981312ns".
-[[nodiscard]] Simplification round_amounts();
+[[nodiscard]] Simplification round_amounts(bool may_grow = true);
 
 }  // namespace logarium::explore

@@ -105,9 +105,10 @@ class TrialBatch {
     const std::size_t seed = one.seed % plan_.seeds.size();
     Standing& standing = standings_[candidate];
     if (standing.decided) return;
-    const bool alike = one.failure == options_.failure;
-    const bool as_wanted =
-        alike && (options_.signature.empty() || one.signature == options_.signature);
+    const bool as_wanted = one.failure == options_.failure &&
+                           (options_.signature.empty() || one.signature == options_.signature);
+    const bool alike =
+        options_.kind == FailureKind::kViolation ? one.failure == options_.failure : as_wanted;
     ++(alike ? standing.failed : standing.other);
     if (as_wanted && (!standing.first || seed < standing.first_seed)) {
       standing.first = one;

@@ -22,7 +22,8 @@ struct TrialOptions {
 };
 
 // How a candidate is tried: once with each seed. The first one must have the wanted failure and its
-// signature, and with it at least so many of all must have that failure, with any signature.
+// signature, and with it at least so many of all must have that failure. Only a violation may
+// have any signature there.
 struct TrialPlan {
   std::vector<std::uint64_t> seeds;
   std::size_t failures = 1;

@@ -183,6 +183,43 @@ def keeps_the_cause_of_a_wait(folder):
     must(code == 1 and cause["why"] == "under min ISR", str(cause))
 
 
+def keeps_a_rate_below_the_default(folder):
+    scenario = {
+        "name": "slow",
+        "duration": "30s",
+        "topics": [{"name": "t"}],
+        "clients": [{"producer": {"topic": "t", "rate": "10/s"}}],
+        "faults": [{"at": "1s", "for": "3s", "crash": "leader(t-0)"}],
+        "expect": {"at most": {"seconds without writes": 1}},
+    }
+    code, out, err = run("shrink", write(folder, "slow.json", scenario))
+    must(code == 0 and json.loads(out)["clients"][0]["producer"].get("rate") == "10/s", out + err)
+
+
+def keeps_the_role_that_decides_a_missed_deadline(folder):
+    scenario = {
+        "name": "role",
+        "topics": [{"name": "t", "config": {"min.insync.replicas": 2}}],
+        "clients": [{"producer": {"topic": "t", "rate": "10/s"}}],
+        "faults": [{"at": "5s", "for": "12s", "crash": "leader(t-0)"}],
+        "phases": [{"chaos": "6s"}, {"heal": "all"}, {"quiesce": "2s"}],
+    }
+    code, out, err = run("shrink", write(folder, "role.json", scenario))
+    must(code == 0 and json.loads(out)["faults"][0]["crash"] == "leader(t-0)", out + err)
+
+
+def makes_no_fault_more_severe_for_a_limit(folder):
+    scenario = {
+        "name": "mild",
+        "topics": [{"name": "t"}],
+        "clients": [{"producer": {"topic": "t", "rate": "10/s"}}],
+        "faults": [{"at": "5s", "for": "10s", "latency": {"from": "clients", "by": "30ms"}}],
+        "expect": {"at most": {"p99 write latency": "25ms"}},
+    }
+    code, out, err = run("shrink", write(folder, "mild.json", scenario))
+    must(code == 0 and json.loads(out)["faults"][0]["latency"].get("by") == "30ms", out + err)
+
+
 def shrunk_report(folder, scenario):
     code, out, err = run("shrink", write(folder, "large.json", scenario))
     must(code == 0, out + err)
@@ -332,6 +369,9 @@ def main():
         refuses(folder, outage)
         keeps_the_cause_of_an_exceeded_limit(folder)
         keeps_the_cause_of_a_wait(folder)
+        keeps_a_rate_below_the_default(folder)
+        keeps_the_role_that_decides_a_missed_deadline(folder)
+        makes_no_fault_more_severe_for_a_limit(folder)
         keeps_the_cause_of_failed_sends(folder)
         keeps_a_run_that_converges(folder)
         keeps_the_reason_of_skips(folder)
