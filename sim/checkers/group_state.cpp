@@ -215,6 +215,7 @@ void GroupStates::apply(const At& at, const note::OffsetForgotten& n) {
   one.acked.reset();
   one.written.clear();
   one.last_written.reset();
+  one.deleted = n.cause == note::ForgetCause::kDeleted;
 }
 
 void GroupStates::may_be_forgotten(const At& at, const note::OffsetForgotten& n) {

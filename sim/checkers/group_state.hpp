@@ -66,6 +66,7 @@ struct GroupPartition {
   std::vector<Commit> written;
   // The last that a coordinator wrote, acknowledged or not; none after its removal.
   std::optional<Commit> last_written;
+  bool deleted = false;  // the last removal was by request, not by expiry
   // The offset that is stored has no earlier commit timestamp.
   std::optional<WallTime> stamp;
   std::vector<Cause> changes;  // of its owners; the last few

@@ -64,7 +64,8 @@ const Varied* overridden(const scenario::Model& base, const std::vector<Varied>&
     return files.size() > 1;
   };
   for (std::size_t i = 0; i + 1 < varied.size(); ++i) {
-    if (matters(i, i + 1) && !matters(i, varied.size())) return &varied[i];
+    const bool repeated = std::ranges::count(varied, varied[i].name, &Varied::name) > 1;
+    if (repeated || (matters(i, i + 1) && !matters(i, varied.size()))) return &varied[i];
   }
   return nullptr;
 }

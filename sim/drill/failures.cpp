@@ -196,7 +196,9 @@ class FailureList {
       const Layout::Topic& topic = entry.second;
       const auto hits = [&](const Failure& one) { return topic.depends_on(one.without_power); };
       if (topic.in_use.empty() || std::ranges::any_of(out_, hits)) continue;
-      const std::size_t index = *topic.in_use.begin();
+      const std::size_t index = std::ranges::max_element(topic.in_use, {}, [](const auto& one) {
+                                  return one.second;
+                                })->first;
       if (topic.assignment[index].size() > 1) continue;
       add_lost_broker(topic.assignment[index].front(),
                       fmt::format("the only replica of {}-{}", entry.first, index));

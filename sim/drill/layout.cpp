@@ -13,6 +13,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/plan.hpp"
+#include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/servers.hpp"
 
 namespace logarium::drill {
@@ -39,7 +40,7 @@ void add_traffic(const scenario::Model& model, Layout& layout) {
     const auto topic = layout.topics.find(std::string(name));
     if (topic == layout.topics.end()) return;
     const auto partitions = static_cast<std::int32_t>(topic->second.assignment.size());
-    topic->second.in_use.insert(
+    topic->second.in_use.try_emplace(
         static_cast<std::size_t>(coordinator::partition_for(key, partitions).value()));
   };
   for (const std::string& id : scenario::transactional_ids(model))
@@ -49,11 +50,17 @@ void add_traffic(const scenario::Model& model, Layout& layout) {
     const auto found = layout.topics.find(client.topic);
     if (found == layout.topics.end()) continue;
     Layout::Topic& topic = found->second;
-    for (std::size_t i = topic.in_use.size(); i < topic.assignment.size(); ++i)
-      topic.in_use.insert(i);
     topic.written = true;
-    topic.bytes_per_hour +=
+    const double bytes =
         static_cast<double>(client.rate.value()) * static_cast<double>(client.value_size.value());
+    topic.bytes_per_hour += bytes;
+    // A copier's outputs have the keys of its inputs.
+    const std::vector<double> shares = scenario::partition_shares(
+        client.kind == scenario::ClientKind::kProducer ? client : scenario::Client(),
+        std::ssize(topic.assignment));
+    for (std::size_t i = 0; i < shares.size(); ++i) {
+      if (shares[i] > 0) topic.in_use[i] += shares[i] * bytes;
+    }
   }
 }
 
@@ -61,13 +68,15 @@ void add_traffic(const scenario::Model& model, Layout& layout) {
 
 bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
   const auto is_among = [&some](std::int64_t id) { return std::ranges::count(some, id) > 0; };
-  return std::ranges::any_of(
-      in_use, [&](std::size_t index) { return std::ranges::all_of(assignment[index], is_among); });
+  return std::ranges::any_of(in_use, [&](const auto& one) {
+    return std::ranges::all_of(assignment[one.first], is_among);
+  });
 }
 
 bool Layout::Topic::is_unavailable_without(const std::vector<std::int64_t>& some) const {
   const auto is_left = [&some](std::int64_t id) { return std::ranges::count(some, id) == 0; };
-  return std::ranges::any_of(in_use, [&](std::size_t index) {
+  return std::ranges::any_of(in_use, [&](const auto& one) {
+    const std::size_t index = one.first;
     const auto leader = std::ranges::find_if(assignment[index], is_left);
     if (leader == assignment[index].end()) return true;
     const std::int64_t needed =
@@ -84,9 +93,9 @@ bool Layout::quorum_needs(const std::string& rack) const {
 std::int64_t Layout::busiest_broker() const {
   std::map<std::int64_t, std::pair<double, std::int64_t>> loads = {{brokers.begin()->first, {}}};
   for (const auto& [name, topic] : topics) {
-    for (const std::vector<std::int64_t>& replicas : topic.assignment) {
-      auto& [bytes, partitions] = loads[replicas.front()];
-      bytes += topic.bytes_per_hour / static_cast<double>(topic.assignment.size());
+    for (const auto& [index, written] : topic.in_use) {
+      auto& [bytes, partitions] = loads[topic.assignment[index].front()];
+      bytes += written;
       partitions += topic.written ? 1 : 0;
     }
   }

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -27,8 +26,9 @@ struct Layout {
     std::map<std::int64_t, std::int64_t> lower_min_isr;  // by broker that has less when it leads
     double bytes_per_hour = 0;
     bool written = false;
-    // All partitions if it is written; of an internal topic, those of the clients' coordinators.
-    std::set<std::size_t> in_use;
+    // Partitions that are written, with their bytes per hour. Of an internal topic: those of the
+    // clients' coordinators.
+    std::map<std::size_t, double> in_use;
 
     // Whether these brokers have all replicas of a partition in use.
     [[nodiscard]] bool depends_on(const std::vector<std::int64_t>& some) const;

@@ -69,14 +69,15 @@ using ClientNames = std::map<std::string, std::string>;
 
 ClientNames client_names(const scenario::Model& model) {
   ClientNames out;
-  for (const scenario::Client& client : model.clients) {
-    const std::string own = scenario::client_name(client);
+  const std::vector<std::string> addresses = scenario::client_addresses(model);
+  for (const auto& [index, node] : scenario::client_nodes(model)) {
+    const scenario::Client& client = model.clients[index];
+    const std::string& own = addresses[index];
     const bool reads = client.kind == scenario::ClientKind::kConsumer;
     const std::string name = client.group.empty() ? (reads ? "consumer " : "producer ") + own
                              : reads              ? "group " + client.group
                                                   : "client " + own;
-    for (std::int64_t i = 1; i <= client.count.value(); ++i)
-      out[fmt::format("{}-{}", own, i)] = name;
+    out[node] = name;
     if (!client.group.empty()) out.emplace(client.group, name);
   }
   return out;

@@ -400,6 +400,10 @@ void History::discovered(ReaderId reader, const std::string& topic, Instant sinc
   }
 }
 
+void History::began(ReaderId reader, PartitionRef ref, Offset start) {
+  move_to(partition_at(ref).readings[reader], start, Skip::kNewStart);
+}
+
 void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records) {
   Reading& reading = partition_at(ref).readings[reader];
   if (!reading.start || records.from >= records.to) return;

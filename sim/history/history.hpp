@@ -121,14 +121,15 @@ enum class Skip : std::uint8_t {
   kSeek,
   kTruncation,  // the log was truncated below the position, and the reader did not notice
   kOffsetsLost,
-  kDeletedTopic,  // the group committed an offset of the topic that had this name before
-  kOffsetsReset,  // by a tool
-  kRecreated,     // the reader kept its position from the topic that had this name before
-  kKeyless,       // compaction removed a record without a key, which has no newer value
+  kDeletedTopic,    // the group committed an offset of the topic that had this name before
+  kOffsetsReset,    // by a tool
+  kRecreated,       // the reader kept its position from the topic that had this name before
+  kKeyless,         // compaction removed a record without a key, which has no newer value
+  kOffsetsDeleted,  // by DeleteGroups or OffsetDelete
   kUnknown,
   kNewStart,  // no skip: another consumer with the same client.id began there, or read up to there
 };
-inline constexpr std::size_t kSkipReasons = 12;
+inline constexpr std::size_t kSkipReasons = static_cast<std::size_t>(Skip::kNewStart);
 
 // One reader in one partition.
 struct Reading {
@@ -293,6 +294,8 @@ class History {
   // It has learned of the topic only now. If that was created after `since`, it should get all
   // records.
   void discovered(ReaderId reader, const std::string& topic, Instant since);
+  // It had no start yet, and turns out to have begun here.
+  void began(ReaderId reader, PartitionRef ref, Offset start);
   // The reader had to read these records for its group. It has skipped those before its start.
   void owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }

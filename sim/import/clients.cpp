@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/config/client_config.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/import/configs.hpp"
@@ -115,7 +116,15 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
                     "the Java client's defaults for all configs that are not shown here, in groups",
                     id);
   }
-  for (const auto& [name, value] : group.config) given.erase(name);
+  for (const auto& [name, value] : group.config) {
+    const auto own = given.extract(name);
+    ConsumerConfig listed;
+    listed.partition_assignment_strategy = own ? own.mapped() : value;
+    if (std::ranges::count(listed.assignors(), value) == 0) {
+      facts.notes.add(Notes::Kind::kAssumed,
+                      "the described group, not the client file, decides the " + name + " of", id);
+    }
+  }
   Properties config =
       compatible_configs(scenario::ConfigKind::kConsumer, group.config, given, facts.notes);
   config.insert(group.config.begin(), group.config.end());

@@ -76,10 +76,13 @@ scenario::Model with_changed_faults(scenario::Model model, const Experiment& exp
 }
 
 // A wait names a node or a group. One that names nobody is of all producers of its topic.
-bool waits(const scenario::Client& client, const Impact::Wait& wait) {
-  const std::string& who = wait.who;
-  if (who.empty()) return client.topic == wait.topic;
-  return client.group == who || scenario::client_name(client) == who.substr(0, who.rfind('-'));
+bool waits(const scenario::Model& resolved, std::size_t index, const Impact::Wait& wait) {
+  const scenario::Client& client = resolved.clients.at(index);
+  if (wait.who.empty()) return client.topic == wait.topic;
+  return client.group == wait.who ||
+         std::ranges::any_of(scenario::client_nodes(resolved), [&](const auto& node) {
+           return node.client == index && node.name == wait.who;
+         });
 }
 
 // What an experiment does to the clients' values, their own or the defaults.
@@ -131,7 +134,7 @@ std::vector<std::string> for_some_topics(const scenario::Model& model,
 }
 
 // A topic or client keeps its value if that goes further, a client also if its config forbids the
-// new one. A setting applies to all clients of a name, and to both halves of a copier.
+// new one. A setting applies to both halves of a copier.
 Result<scenario::Model> changed_model(const scenario::Model& model, const scenario::Model& resolved,
                                       const Claim& claim, std::int64_t value,
                                       Experiment& experiment) {
@@ -156,20 +159,22 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
   std::vector<std::string> each, one = experiment.settings;
   std::string kept;
   bool changes_blamed = false;
-  for (const scenario::Client& client : model.clients) {
-    const std::string name = scenario::client_name(client);
+  const std::vector<std::string> addresses = scenario::client_addresses(model);
+  for (std::size_t i = 0; i < addresses.size(); ++i) {
+    const scenario::Client& client = model.clients[i];
+    const std::string& name = addresses[i];
     one.front() = fmt::format("client:{}:{}={}", name, experiment.setting, experiment.to);
     const Result<scenario::Model> alone = apply(one);
     if (!alone) {
       // A KIP-848 member beside classic ones has no timers of its own.
       const auto protocol = client.config.find("group.protocol");
       const bool newer = protocol != client.config.end() && protocol->second.text == "consumer";
-      if (!everywhere && !newer && waits(client, *claim.wait)) return everywhere;
+      if (!everywhere && !newer && waits(resolved, i, *claim.wait)) return everywhere;
       continue;
     }
     const Changes changes = changes_in(resolved, alone.value(), advice, value);
-    if (changes.wrong_way && changes.blamed && waits(client, *claim.wait)) kept = name;
-    if (changes.wrong_way || std::ranges::count(each, one.front()) > 0) continue;
+    if (changes.wrong_way && changes.blamed && waits(resolved, i, *claim.wait)) kept = name;
+    if (changes.wrong_way) continue;
     changes_blamed = changes_blamed || changes.blamed;
     each.push_back(one.front());
   }

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/judge/refusals.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
 
 namespace logarium::run {
@@ -29,6 +30,18 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
     if (all[i].label == fault.after && run.driver().outcomes()[i].applied == 0) return true;
   }
   return false;
+}
+
+// It set a limit that nothing reached. No response reports a throttle to a producer with acks=0.
+bool throttled_nothing(const Run& run, const scenario::Action& action) {
+  if (run.world().options().foreign != nullptr) return false;
+  if (const auto* throttle = action.as<scenario::faults::ThrottleReplication>())
+    return throttle->limit.value() > 0 && !run.hindrances().held_back();
+  const auto* quota = action.as<scenario::faults::SetQuota>();
+  const auto without_acks = [](const history::Writer& one) { return one.unanswered > 0; };
+  return quota != nullptr && run.hindrances().throttled() == 0 &&
+         std::ranges::any_of(quota->quotas(), [](const auto& one) { return one.second > 0; }) &&
+         std::ranges::none_of(run.history().writers(), without_acks);
 }
 
 }  // namespace
@@ -81,7 +94,12 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if (!had_effect(run, i)) continue;
     effective.insert(name_of(model.faults[i]));
     origins.insert(model.faults[i].origin);
-    if (!model.faults[i].optional) add_incomplete(run, i, out);
+    if (model.faults[i].optional) continue;
+    add_incomplete(run, i, out);
+    // A scenario may be meant to show that, so the verdict stays.
+    const IdleFault unreached{name_of(model.faults[i]), Idle::kNoThrottling};
+    if (throttled_nothing(run, model.faults[i].action) && std::ranges::count(out, unreached) == 0)
+      out.push_back(unreached);
   }
   for (const scenario::Fault& fault : run.plan().too_rare)
     out.push_back({name_of(fault), Idle::kNeverFired, model.strict && !fault.optional});

@@ -54,6 +54,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "no request was denied because of it";
     case IdleFault::Kind::kNoHandshake:
       return "no TLS handshake took place while it lasted";
+    case IdleFault::Kind::kNoThrottling:
+      return "nothing was throttled";
     case IdleFault::Kind::kNoDelay:
       return "it adds no delay";
     case IdleFault::Kind::kNoLogin:

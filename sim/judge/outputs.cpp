@@ -24,7 +24,7 @@ using RecordCounts = std::map<workload::Uid, std::int64_t>;  // real clients' re
 
 struct KeyCounts {
   std::map<std::string, RecordCounts, std::less<>> keys;
-  std::set<std::string> aborted;
+  std::map<std::string, RecordCounts, std::less<>> aborted, open;  // by their transactions
   std::int64_t keyless = 0;
   std::string undecided;
   std::string deleted;    // a topic that was deleted with records
@@ -36,8 +36,9 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
   const checkers::TransactionLedger& ledger = run.suite().state().transactions();
   for (const checkers::LogEntry& entry : partition.ghost) {
     const auto outcome = ledger.outcome_at(partition, entry.base);
+    const bool committed = outcome == note::TransactionOutcome::kCommitted;
     const bool aborted = outcome == note::TransactionOutcome::kAborted;
-    if (!aborted && outcome != note::TransactionOutcome::kCommitted) continue;
+    auto& keys = committed ? out.keys : aborted ? out.aborted : out.open;
     // The ledger keeps the batches of transactions, also those that the log has removed.
     const std::optional<checkers::LedgerBatch> kept = ledger.of(partition).at(entry.base);
     if (kept && kept->is_control()) continue;
@@ -46,6 +47,7 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
                        : entry.next <= partition.ghost_start
                            ? std::nullopt
                            : checkers::stored_batch(run.world(), partition, entry);
+    if (!batch && !committed && !aborted) continue;
     if (!batch) {
       out.undecided = fmt::format(
           "{}-{} cannot be read back completely: records were removed, or no replica is running",
@@ -55,11 +57,11 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     if (batch->is_control()) continue;
     protocol::RecordReader reader(*batch);
     for (protocol::RecordView record; reader.next(record);) {
-      if (aborted && record.key) out.aborted.emplace(logarium::text_of(*record.key));
-      if (aborted) continue;
-      ++(record.key ? out.keys[std::string(logarium::text_of(*record.key))]
-                              [workload::uid_of(record).value_or(0)]
-                    : out.keyless);
+      if (record.key) {
+        ++keys[std::string(logarium::text_of(*record.key))][workload::uid_of(record).value_or(0)];
+      } else if (committed) {
+        ++out.keyless;
+      }
     }
   }
 }
@@ -106,6 +108,7 @@ Copiers copiers_of(const Run& run) {
 struct KeyBalance {
   std::int64_t missing = 0, repeated = 0;
   bool by_totals = false;
+  std::int64_t of_aborted = 0, unmatched = 0;
 };
 
 // The producer's record from which simulated copiers have made this one.
@@ -118,24 +121,29 @@ workload::Uid origin_of(workload::Uid uid, const Copiers& copiers) {
   }
 }
 
-// An output whose origin is not known stands for any input.
-KeyBalance balance_of(const RecordCounts& records, const RecordCounts& outputs,
-                      const Copiers& copiers) {
+// An output whose origin is not known stands for any input. One whose input was lost repeats none.
+KeyBalance balance_of(const RecordCounts& records, const RecordCounts& aborted,
+                      const RecordCounts& outputs, const Copiers& copiers) {
   const bool repeats = total_of(records) > 1;
   RecordCounts inputs;
   for (const auto& [uid, times] : records) inputs[origin_of(uid, copiers)] += times;
+  std::set<workload::Uid> of_aborted;
+  for (const auto& [uid, times] : aborted) of_aborted.insert(origin_of(uid, copiers));
   KeyBalance out;
   std::int64_t untraced = 0;
   for (const auto& [uid, times] : outputs) {
     if (const workload::Uid origin = origin_of(uid, copiers); origin != uid) {
-      inputs[origin] -= times;
+      const auto [input, absent] = inputs.try_emplace(origin, 1);
+      if (absent) ++(of_aborted.contains(origin) ? out.of_aborted : out.unmatched);
+      input->second -= times;
     } else {
       untraced += times;
     }
   }
   for (const auto& [uid, left] : inputs) (left > 0 ? out.missing : out.repeated) += std::abs(left);
   const std::int64_t matched = std::min(untraced, out.missing);
-  return {out.missing - matched, out.repeated + untraced - matched, repeats && untraced > 1};
+  return {out.missing - matched, out.repeated + untraced - matched, repeats && untraced > 1,
+          out.of_aborted, out.unmatched};
 }
 
 std::string keys_text(const std::vector<std::string>& keys) {
@@ -145,6 +153,35 @@ std::string keys_text(const std::vector<std::string>& keys) {
         fmt::format("{}\"{}\"", out.empty() ? "" : ", ", printable(key.substr(0, kKeyBytesShown)));
   }
   return out;
+}
+
+// Why the result cannot be judged; empty if it can.
+std::string doubt_about(const PipelineResult& result, const KeyCounts& inputs,
+                        const KeyCounts& outputs, bool lab, std::int64_t superseded,
+                        std::int64_t of_open) {
+  using Times = scenario::Outputs::Times;
+  const Times times = result.expected.times;
+  if (!inputs.undecided.empty()) return inputs.undecided;
+  if (!outputs.undecided.empty()) return outputs.undecided;
+  // A test in a lab may start anew by deleting its inputs and its outputs.
+  const bool anew = lab && !inputs.deleted.empty() && !outputs.deleted.empty();
+  if (const std::string& topic = inputs.deleted.empty() ? outputs.deleted : inputs.deleted;
+      !topic.empty() && !anew)
+    return topic + " was deleted with its records";
+  if (!inputs.compacted.empty() && superseded > 0 && superseded == result.missing &&
+      !result.repeats_too_often() && times != Times::kAtMostOnce) {
+    return fmt::format("compaction of {} may have removed the {} inputs without an output",
+                       inputs.compacted, superseded);
+  }
+  if (inputs.keyless > 0) return fmt::format("{} inputs have no key", inputs.keyless);
+  if (result.inputs == 0) return "there are no inputs";
+  if (outputs.keyless > 0 && result.missing > 0)
+    return fmt::format("{} outputs have no key", outputs.keyless);
+  if (times == Times::kAtMostOnce && result.missing == result.inputs && result.unmatched > 0)
+    return "no output has the key of an input";
+  if (of_open == 0 || times == Times::kAtLeastOnce || !result.problem().empty()) return {};
+  return fmt::format("{} {} only an input whose transaction is open (see isolation.level)", of_open,
+                     of_open == 1 ? "output has" : "outputs have");
 }
 
 }  // namespace
@@ -184,12 +221,19 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   const KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
+  std::int64_t of_open = 0;     // outputs whose key only inputs in open transactions have
   const Copiers copiers = copiers_of(run);
+  const RecordCounts none;
   for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const bool has_output = found != outputs.keys.end();
-    const KeyBalance balance =
-        has_output ? balance_of(records, found->second, copiers) : KeyBalance{total_of(records)};
+    const RecordCounts& aborted = inputs.aborted.contains(key) ? inputs.aborted.at(key) : none;
+    const KeyBalance balance = has_output ? balance_of(records, aborted, found->second, copiers)
+                                          : KeyBalance{total_of(records)};
+    out.of_aborted += balance.of_aborted;
+    out.unmatched += balance.unmatched;
+    if (balance.of_aborted > 0 && out.aborted_keys.size() < kKeysShown)
+      out.aborted_keys.push_back(key);
     out.inputs += total_of(records);
     out.missing += balance.missing;
     out.repeated += balance.repeated;
@@ -203,30 +247,12 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   for (const auto& [key, records] : outputs.keys) {
     if (inputs.keys.contains(key)) continue;
     const bool aborted = inputs.aborted.contains(key);
-    (aborted ? out.of_aborted : out.unmatched) += total_of(records);
+    (aborted                     ? out.of_aborted
+     : inputs.open.contains(key) ? of_open
+                                 : out.unmatched) += total_of(records);
     if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
   }
-  out.undecided = inputs.undecided.empty() ? outputs.undecided : inputs.undecided;
-  if (!out.undecided.empty()) return out;
-  // A test in a lab may start anew by deleting its inputs and its outputs.
-  const bool anew = evidence.lab && !inputs.deleted.empty() && !outputs.deleted.empty();
-  if (const std::string& topic = inputs.deleted.empty() ? outputs.deleted : inputs.deleted;
-      !topic.empty() && !anew) {
-    out.undecided = topic + " was deleted with its records";
-  } else if (!inputs.compacted.empty() && superseded > 0 && superseded == out.missing &&
-             !out.repeats_too_often() && expected.times != scenario::Outputs::Times::kAtMostOnce) {
-    out.undecided = fmt::format("compaction of {} may have removed the {} inputs without an output",
-                                inputs.compacted, superseded);
-  } else if (inputs.keyless > 0) {
-    out.undecided = fmt::format("{} inputs have no key", inputs.keyless);
-  } else if (out.inputs == 0) {
-    out.undecided = "there are no inputs";
-  } else if (outputs.keyless > 0 && out.missing > 0) {
-    out.undecided = fmt::format("{} outputs have no key", outputs.keyless);
-  } else if (expected.times == scenario::Outputs::Times::kAtMostOnce && out.missing == out.inputs &&
-             out.unmatched > 0) {
-    out.undecided = "no output has the key of an input";
-  }
+  out.undecided = doubt_about(out, inputs, outputs, evidence.lab, superseded, of_open);
   return out;
 }
 

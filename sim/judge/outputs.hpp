@@ -20,7 +20,7 @@ struct PipelineResult {
   std::int64_t repeated = 0;  // outputs beyond one for each input with their key
   std::vector<std::string> missing_keys = {}, repeated_keys = {};  // the first few
   std::string undecided = {};  // why it cannot be judged; else empty
-  // Outputs whose key only aborted inputs have, and those whose key no input has.
+  // Outputs of aborted inputs, and those that belong to no input in the log.
   std::int64_t of_aborted = 0, unmatched = 0;
   std::vector<std::string> aborted_keys = {};
   bool by_totals = false;  // keys repeat, and outputs do not show which input they are of

@@ -204,6 +204,8 @@ std::string_view to_string(history::Skip reason) {
       return "offset out of range";
     case Skip::kOffsetsExpired:
       return "offsets expired";
+    case Skip::kOffsetsDeleted:
+      return "offsets deleted";
     case Skip::kOffsetsLost:
       return "offsets lost";
     case Skip::kCommittedEarly:

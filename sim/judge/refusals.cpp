@@ -158,15 +158,15 @@ const workload::AdminApplication* admin_of(const Run& run) {
 }
 
 // Empty when there is none, or none that is certain.
-std::optional<Decision> answer_to(const workload::AdminApplication& admin, CommandId command,
-                                  const scenario::Action& action) {
-  const workload::AdminApplication::Outcome* outcome = admin.outcome(command);
+std::optional<Decision> answer_to(const Run& run, std::size_t fault, CommandId command) {
+  const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(command);
   if (outcome == nullptr) return std::nullopt;
   Decision answer = decision_in(*outcome);
-  const auto* operation = action.as<scenario::faults::AdminFault>();
+  const auto* operation = run.plan().model.faults[fault].action.as<scenario::faults::AdminFault>();
   // In ZooKeeper mode a topic that is still being deleted "exists". Only the message says so.
   const bool deleting = answer.message.ends_with("is marked for deletion.");
-  if (operation != nullptr && operation->already_done(answer.error) && !deleting) return Decision{};
+  const bool differs = deleting || run.driver().outcomes()[fault].conflicting.contains(command);
+  if (operation != nullptr && operation->already_done(answer.error) && !differs) return Decision{};
   return is_uncertain(answer.error) ? std::nullopt : std::optional<Decision>(std::move(answer));
 }
 
@@ -185,8 +185,7 @@ std::string words_of(const scenario::Action& action) {
 }
 
 // Whether the same was done for the topic later, by this fault or another.
-bool done_later(const Run& run, const workload::AdminApplication& admin,
-                const scenario::Action& refused, CommandId command) {
+bool done_later(const Run& run, const scenario::Action& refused, CommandId command) {
   const auto& faults = run.plan().model.faults;
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const scenario::Action& action = faults[i].action;
@@ -194,7 +193,7 @@ bool done_later(const Run& run, const workload::AdminApplication& admin,
       continue;
     for (const CommandId later : run.driver().outcomes()[i].commands) {
       if (later <= command) continue;
-      const auto answer = answer_to(admin, later, action);
+      const auto answer = answer_to(run, i, later);
       if (answer && answer->error == ErrorCode::kNone) return true;
     }
   }
@@ -253,7 +252,7 @@ std::optional<IdleFault::Kind> never_carried_out(const Run& run,
     return IdleFault::Kind::kNoTarget;
   std::optional<IdleFault::Kind> out;
   for (const CommandId command : asked.commands) {
-    const auto answer = answer_to(admin, command, action);
+    const auto answer = answer_to(run, fault, command);
     if (!answer || (decision_in(*admin.outcome(command)).changed_something() &&
                     !run.clients().moved_no_offset(command)))
       return std::nullopt;
@@ -306,9 +305,8 @@ std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
 }
 
 bool is_unconfirmed(const Run& run, std::size_t fault) {
-  return std::ranges::any_of(run.driver().outcomes()[fault].commands, [&](CommandId command) {
-    return !answer_to(*admin_of(run), command, run.plan().model.faults[fault].action);
-  });
+  return std::ranges::any_of(run.driver().outcomes()[fault].commands,
+                             [&](CommandId command) { return !answer_to(run, fault, command); });
 }
 
 std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {
@@ -325,8 +323,7 @@ std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {
 
 std::vector<Refusal> refusals_of(const Run& run) {
   std::vector<Refusal> out;
-  const workload::AdminApplication* admin = admin_of(run);
-  if (admin == nullptr) return out;
+  if (admin_of(run) == nullptr) return out;
   const auto& faults = run.plan().model.faults;
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const scenario::Action& action = faults[i].action;
@@ -335,12 +332,12 @@ std::vector<Refusal> refusals_of(const Run& run) {
                                action.as<scenario::faults::DeleteTopic>() != nullptr) &&
                               is_used(run.plan().model, topic_of(action));
     for (const CommandId command : run.driver().outcomes()[i].commands) {
-      const auto answer = answer_to(*admin, command, action);
+      const auto answer = answer_to(run, i, command);
       if (!answer || answer->error == ErrorCode::kNone) continue;
       add_refusal(out, {.action = words_of(action),
                         .error = std::string(protocol::name_of(answer->error)),
                         .message = answer->message,
-                        .for_good = topic_in_use && !done_later(run, *admin, action, command)});
+                        .for_good = topic_in_use && !done_later(run, action, command)});
     }
   }
   return out;

@@ -12,6 +12,7 @@
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
 #include "engine/protocol/touched.hpp"
+#include "sim/observers/skip_reason.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -104,6 +105,7 @@ bool WireReads::joining(NodeIndex client, const std::string& group) const {
 
 void WireReads::left(const Client& client) {
   doubts_.disconnected(client.node);
+  first_searches_.erase(client.node);
   for (auto& [group, own] : memberships_[client.node])
     own.disconnected = std::exchange(own.active, false) || own.disconnected;
   std::erase_if(searching_since_,
@@ -141,6 +143,8 @@ bool WireReads::has_real_member(const std::string& group) {
 WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
   const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
   if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
+  if (const auto& sought = first_searches_[client.node]; fresh && sought.contains(group))
+    membership->second.first_sought = sought.at(group);
   const history::ReaderId reader = reader_of_group(group);
   if (!membership->second.active && !has_real_member(group))
     doubts_.first_member(client.node, reader);
@@ -173,6 +177,7 @@ void WireReads::hear_search(const Client& client, const Message& request) {
   const auto& own = memberships_[client.node];
   for (const std::string& group : protocol::touched_by(request).groups) {
     sought_groups_[client.node].insert(group);
+    first_searches_[client.node].try_emplace(group, now);
     if (const auto member = own.find(group); member != own.end() && member->second.active) continue;
     const Duration time =
         now - searching_since_.try_emplace({client.node, group}, now).first->second;
@@ -286,6 +291,8 @@ void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsRes
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (ref) interrupted_.erase({client.node, *ref});
+      if (ref && one.error_code == protocol::ErrorCode::kNone && one.offset >= 0)
+        listed_[{client.node, *ref}].insert(Offset(one.offset));
       if (ref && is_new_to(client, *ref)) doubts_.offset_listed(client.node, *ref, one.error_code);
     }
   }

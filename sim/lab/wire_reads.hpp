@@ -58,6 +58,8 @@ class WireReads {
   [[nodiscard]] WireReads with_unconfirmed_commits(history::History& history) const;
   // Records that came later than a commit beyond them, and that the group has not got.
   void add_commits_beyond_end(run::Evidence& evidence) const;
+  // Records that a member passed, of a topic that was created while it may have waited for that.
+  void add_awaited_topics(run::Evidence& evidence) const;
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
   // By group: the longest that a client which was no member yet looked for the coordinator. Nothing
@@ -81,8 +83,9 @@ class WireReads {
   };
   struct Membership {
     bool active = false;
-    bool disconnected = false;  // it is not active since its client closed all connections
-    Instant since{0};           // it last became active
+    bool disconnected = false;      // it is not active since its client closed all connections
+    Instant since{0};               // it last became active
+    Instant first_sought = kNever;  // its coordinator, by the process that joined first
     Members members;
     // One member's leave ends `active`, while others with its client.id go on fetching.
     [[nodiscard]] bool may_fetch(const std::string& topic) const {
@@ -162,6 +165,7 @@ class WireReads {
   [[nodiscard]] std::optional<Offset> start_of_group(history::ReaderId reader, PartitionRef ref);
   void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
   void cover_predecessors(history::ReaderId reader, PartitionRef ref, Offset from, Offset to);
+  void begin_without_fetch(history::ReaderId reader, PartitionRef ref, Offset commit);
   void store(const Commit& commit);
   // The group is seen to have this offset.
   void confirm(const std::string& group, PartitionRef ref, Offset offset);
@@ -192,10 +196,13 @@ class WireReads {
   std::map<std::pair<std::string, PartitionRef>, EarlyCommit> beyond_end_;  // of those last ones
   // Why a reader last started where it did, in case that turns out to skip records of its group.
   std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
+  std::map<std::pair<NodeIndex, PartitionRef>, std::set<Offset>> listed_;  // by ListOffsets
+  std::map<std::pair<std::string, Uuid>, Instant> first_commits_;          // by group and topic
   std::set<std::string> ambiguous_;
   Refused refused_;
   std::map<NodeIndex, std::set<std::string>> sought_groups_;  // with FindCoordinator
   std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;
+  std::map<NodeIndex, std::map<std::string, Instant>> first_searches_;  // since it connected
   std::map<std::string, Duration> longest_searches_;
 };
 

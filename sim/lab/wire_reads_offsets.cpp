@@ -120,6 +120,7 @@ std::optional<Offset> WireReads::start_of_group(history::ReaderId reader, Partit
   const std::string& group = history().readers()[reader].group;
   const history::Partition& partition = history().partitions().at(ref);
   if (partition.predecessor && commits_.contains({group, *partition.predecessor})) return Offset(0);
+  if (first_commits_.at({group, ref.topic}) < partition.created) return Offset(0);
   std::optional<Offset> own, others;
   for (const auto& [id, reading] : partition.readings) {
     const history::Reader& one = history().readers()[id];
@@ -157,6 +158,7 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
   const std::string& group = history().readers()[reader].group;
   const auto [commit, first] = commits_.try_emplace({group, ref});
   Offset& stored = commit->second;
+  first_commits_.try_emplace({group, ref.topic}, run_.world().now());
   if (first) stored = start_of_group(reader, ref).value_or(offset);
   cover_predecessors(reader, ref, stored, offset);
   const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
@@ -166,10 +168,27 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
     history().owed(reader, ref, {from, offset, start->second});
 }
 
+// A group commits for a partition that it has never fetched. It began at an offset that a member
+// had listed or, at the latest, at the end of the log when it subscribed.
+void WireReads::begin_without_fetch(history::ReaderId id, PartitionRef ref, Offset commit) {
+  const history::Reader& reader = history().readers()[id];
+  const history::Reading* reading = history().reading(id, ref);
+  if (!reader.joins || reading == nullptr || reading->start || read_by_peers(id, ref) >= Offset(0))
+    return;
+  std::optional<Offset> start;
+  for (const history::ClientId member : reader.clients) {
+    const std::set<Offset>& listed = listed_[{NodeIndex(member), ref}];
+    if (const auto above = listed.upper_bound(commit); above != listed.begin())
+      start = std::max(start, std::optional(*std::prev(above)));
+  }
+  history().began(id, ref, std::min(start.value_or(reading->end_when_wanted), commit));
+}
+
 void WireReads::store(const Commit& commit) {
   const auto& [client, group, ref, asked, end, by_member, maybe_tool, chosen] = commit;
   const history::ReaderId reader = chosen ? *chosen : committer(commit);
   const Offset offset = std::min({asked, end, history().partitions().at(ref).end});
+  begin_without_fetch(reader, ref, offset);
   continue_group(reader, ref, offset);
   auto& unconfirmed = unconfirmed_[{group, ref}];
   unconfirmed.erase(unconfirmed.begin(), unconfirmed.upper_bound(asked));
@@ -246,6 +265,34 @@ void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
         "group {} committed offset {} of {}-{}, whose end was {}; a consumer that starts "
         "there skips the records between",
         group, commit.offset.value(), partition.topic, ref.partition.value(), commit.end.value())));
+  }
+}
+
+// librdkafka joins a classic group only once one of its topics exists.
+void WireReads::add_awaited_topics(run::Evidence& evidence) const {
+  std::set<std::pair<std::string, std::string>> noted;
+  for (const auto& [ref, partition] : history_->partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = history_->readers()[id];
+      const auto waited = [&, created = partition.created](history::ClientId client) {
+        const auto own = memberships_.find(NodeIndex(client));
+        return own != memberships_.end() && own->second.contains(reader.group) &&
+               own->second.at(reader.group).first_sought < created;
+      };
+      const auto why = starts_.find({id, ref});
+      const auto member = std::ranges::find_if(reader.clients, waited);
+      if (!reader.joins || member == reader.clients.end() || why == starts_.end() ||
+          why->second != history::Skip::kNoCommittedOffset || !evidence.covers(partition.topic) ||
+          reading.start.value_or(Offset(0)) == Offset(0))
+        continue;
+      evidence.hidden_misses.push_back(
+          {*member, id, reader.group, partition.topic, reading.start->value()});
+      if (!noted.emplace(reader.group, partition.topic).second) continue;
+      evidence.remarks.push_back(printable(fmt::format(
+          "group {} has passed the first records of {}, which was created while its consumer ran; "
+          "if that had subscribed already, they are skipped (auto.offset.reset)",
+          reader.group, partition.topic)));
+    }
   }
 }
 

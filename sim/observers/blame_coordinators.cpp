@@ -274,8 +274,13 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
   } else {
     if (request.blocker.partition)
       request.partition = scene_.state.find(*request.blocker.partition);
-    if (request.partition != nullptr && request.partition->deleted) request.partition = nullptr;
+    const bool gone = request.partition == nullptr
+                          ? request.blocker.partition.has_value()
+                          : request.partition->deleted || request.partition->replicas.empty();
+    if (gone) request.partition = nullptr;
     cause = follow(request);
+    if (gone && cause.why == Why::kNoMetadata)
+      cause = {Why::kRefused, {}, {}, ErrorCode::kUnknownTopicOrPartition};
     const bool elsewhere = request.partition != nullptr && request.partition != partition;
     if (elsewhere && !cause.via) cause.via = request.partition->ref;
   }

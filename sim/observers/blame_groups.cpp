@@ -17,6 +17,16 @@ namespace {
 
 using protocol::ErrorCode;
 
+// The member that assigns the partitions of a classic group.
+std::optional<NodeIndex> classic_leader(const Scene& scene, const std::string& group) {
+  for (const checkers::Coordinated& one : checkers::coordinated(scene.state, scene.world)) {
+    const auto found = one.shard.groups().find(group);
+    if (found != one.shard.groups().end() && found->second.members().leader())
+      return scene.groups.node_of(member_ref(found->second.members().leader_id()));
+  }
+  return std::nullopt;
+}
+
 // Whether the group's last rebalance began without members, and has not been restarted since.
 bool began_empty(const GroupCosts& costs, GroupRef ref) {
   const auto group = costs.groups().find(ref);
@@ -402,18 +412,21 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
       return {Why::kFirstRebalance};
   }
   // A stable group waits for nobody but the member to which it gave the partition. To notice a new
-  // partition it needs one that runs. An older one that never had an owner may be any member's.
-  const bool stable =
-      group != nullptr && group->state == note::GroupState::kStable &&
-      ((last && !has_phantom(scene_.groups, *group)) || partition.placed > group->completed.time) &&
-      std::ranges::any_of(reader.clients,
-                          [this](history::ClientId id) { return runs(NodeIndex(id)); });
+  // partition it needs one that runs, a classic group its leader. An older one that never had an
+  // owner may be any member's.
+  const bool is_new = group != nullptr && partition.placed > group->completed.time;
+  const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
+                      ((last && !has_phantom(scene_.groups, *group)) || is_new) &&
+                      std::ranges::any_of(reader.clients, [this](history::ClientId id) {
+                        return runs(NodeIndex(id));
+                      });
   for (const auto& [member, cause] : members_of(reader).held_up) {
     if (member == last) return cause;
   }
   for (const auto& [member, cause] : members_of(reader).held_up) {
     const bool absent = cause.why == Why::kMemberDied || cause.why == Why::kMemberStopped ||
                         cause.why == Why::kMemberHangs;
+    if (stable && absent && is_new && member == classic_leader(scene_, reader.group)) return cause;
     if (!(stable && absent) && may_delay(scene_, reader, member, partition.ref)) return cause;
   }
   return of_rebalance(reader, partition);

@@ -14,9 +14,9 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/server/server_node.hpp"
-#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/denials.hpp"
+#include "sim/observers/skip_reason.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -51,18 +51,10 @@ std::uint64_t next_ended_batch(const std::vector<Note>& notes, std::size_t& at) 
   return 0;
 }
 
-history::Skip reason_for(const note::PositionReset& reset, const checkers::ClusterState& state,
-                         history::Skip missing, bool without_offset) {
-  using history::Skip;
-  const checkers::PartitionState* partition = state.find(reset.partition);
-  if (reset.cause == note::ResetCause::kOutOfRange) return Skip::kOutOfRange;
-  if (reset.cause == note::ResetCause::kTruncation) return Skip::kTruncation;
-  if (partition != nullptr && reset.to <= partition->ghost_start) return Skip::kOutOfRange;
-  if (reset.cause == note::ResetCause::kRecreated) return Skip::kRecreated;
-  if (!without_offset) {
-    return reset.cause == note::ResetCause::kSeek ? Skip::kSeek : Skip::kCommittedEarly;
-  }
-  return missing;
+// Whether the topic was re-created with too few partitions to have this one.
+bool is_left_out(const history::History& history, const std::string& topic, PartitionRef ref) {
+  const std::vector<PartitionRef>& present = history.partitions_of(topic);
+  return !present.empty() && ref.partition.value() >= std::ssize(present);
 }
 
 // The offset that OffsetFetch would return. A commit of this event does not count yet.
@@ -82,21 +74,6 @@ std::optional<Offset> replicated_offset(const Scene& scene, NodeIndex coordinato
 }
 
 }  // namespace
-
-history::Skip missing_offset(const checkers::ClusterState& state, const history::History& history,
-                             history::ReaderId reader, PartitionRef ref) {
-  const history::Reading* reading = history.reading(reader, ref);
-  const checkers::GroupState* group =
-      state.groups().find(group_ref(history.readers()[reader].group));
-  const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(ref);
-  const bool lost = stored != nullptr && stored->last_written &&
-                    checkers::forgotten(state, *group, stored->last_written->event);
-  if (lost) return history::Skip::kOffsetsLost;
-  // The history has no commits of transactions.
-  const bool removed = stored != nullptr && stored->stamp && !stored->last_written;
-  return removed || (reading != nullptr && reading->committed) ? history::Skip::kOffsetsExpired
-                                                               : history::Skip::kNoCommittedOffset;
-}
 
 ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver)
     : clients_(world.size()) {
@@ -352,7 +329,8 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
   } else if (placed) {
     history::Waiter& waiter = history_.waiter(id, result.partition);
     const bool replaced = history_.partitions().at(result.partition).deleted &&
-                          !history_.partitions_of(writer.topic).empty();
+                          !history_.partitions_of(writer.topic).empty() &&
+                          !is_left_out(history_, writer.topic, result.partition);
     if (!replaced) waiter.failed(since, now);
     waiter.last_error = write.error;
   } else if (result.error == protocol::ErrorCode::kTopicAuthorizationFailed) {
@@ -391,8 +369,10 @@ void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::W
   for (const auto& [ref, uid] : queued) {
     const checkers::PartitionState* partition = scene.state.find(ref);
     const Instant since = sent_at(uid).value_or(now);
-    if (partition == nullptr || partition->deleted || now - since < kWorthAsking) continue;
-    history_.waiter(writer, ref).waits(since, now);
+    if (now - since < kWorthAsking) continue;
+    if ((partition != nullptr && !partition->deleted) ||
+        is_left_out(history_, history_.writers()[writer].topic, ref))
+      history_.waiter(writer, ref).waits(since, now);
   }
   if (!queued.empty()) return;
   // Without metadata, or if it was paused within a send, its records have no partition yet.

@@ -21,11 +21,6 @@ struct PollResult;
 
 namespace logarium::run {
 
-// Why a coordinator has no offset for the reader.
-[[nodiscard]] history::Skip missing_offset(const checkers::ClusterState& state,
-                                           const history::History& history,
-                                           history::ReaderId reader, PartitionRef ref);
-
 class ClientFeed {
  public:
   ClientFeed(const world::World& world, const scenario::Driver& driver);

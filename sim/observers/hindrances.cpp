@@ -6,6 +6,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/api_key.hpp"
+#include "sim/observers/replication_throttle.hpp"
 
 namespace logarium::run {
 namespace {
@@ -30,6 +31,18 @@ void Hindrances::on_event(const world::EventView& event) {
       const bool produce =
           injected->api_key == static_cast<std::int16_t>(protocol::ApiKey::kProduce);
       if (produce) ++injected_[injected->error];
+    }
+  }
+}
+
+void Hindrances::look(const Scene& scene) {
+  if (!replication_ || held_back_) return;
+  for (const checkers::PartitionState& partition : scene.state.partitions()) {
+    const auto leader =
+        partition.leader ? scene.state.server_index(*partition.leader) : std::nullopt;
+    for (const checkers::ReplicaState& one : partition.states) {
+      held_back_ = held_back_ || (leader && !partition.in(partition.isr, one.id) &&
+                                  is_throttled(scene.world, partition.ref, *leader, one.node));
     }
   }
 }

@@ -41,7 +41,7 @@ std::string stopped_text(const world::World& world, const std::string& group,
                          const Member& member) {
   const protocol::ErrorCode error = member.application->group_error();
   const bool session = error == protocol::ErrorCode::kInvalidSessionTimeout;
-  return fmt::format("{} is no longer a member of {}: {}{}", world.name(member.node), group,
+  return fmt::format("{} has stopped reading for {}: {}{}", world.name(member.node), group,
                      protocol::name_of(error), session ? kSessionBounds : "");
 }
 

@@ -32,12 +32,8 @@ struct KnownNames {
 // The entry whose numbered clients include one with the name of another entry; null without one.
 const Client* numbered_namesake(const Model& model, const std::string& name) {
   if (std::ranges::count(model.clients, name, client_name) == 0) return nullptr;
-  std::map<std::string, std::int64_t> numbered;
-  for (const Client& client : model.clients) {
-    for (std::int64_t i = 1; i <= client.count.greatest(); ++i) {
-      if (fmt::format("{}-{}", client_name(client), ++numbered[client_name(client)]) == name)
-        return &client;
-    }
+  for (const ClientNode& node : client_nodes(model)) {
+    if (node.name == name) return &model.clients[node.client];
   }
   return nullptr;
 }

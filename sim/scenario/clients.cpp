@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include "sim/scenario/faults/admin.hpp"
 
@@ -10,6 +12,28 @@ namespace logarium::scenario {
 
 std::string client_name(const Client& client) {
   return client.name.empty() ? std::string(kind_name(client.kind)) : client.name;
+}
+
+std::vector<ClientNode> client_nodes(const Model& model) {
+  std::vector<ClientNode> out;
+  std::map<std::string, std::int64_t> named;
+  for (std::size_t i = 0; i < model.clients.size(); ++i) {
+    const std::string name = client_name(model.clients[i]);
+    for (std::int64_t n = 0; n < model.clients[i].count.greatest(); ++n)
+      out.push_back({i, name + "-" + std::to_string(++named[name])});
+  }
+  return out;
+}
+
+std::vector<std::string> client_addresses(const Model& model) {
+  std::vector<std::string> out;
+  std::map<std::string, std::int64_t> entries;
+  for (const Client& client : model.clients) ++entries[out.emplace_back(client_name(client))];
+  std::optional<std::size_t> last;
+  for (const auto& [index, node] : client_nodes(model)) {
+    if (std::exchange(last, index) != index && entries.at(out[index]) > 1) out[index] = node;
+  }
+  return out;
 }
 
 const ConfigMap& producer_configs(const Client& client) {
@@ -65,15 +89,9 @@ std::string transactional_id(const Client& client, const std::string& node) {
 
 std::vector<TransactionalNode> transactional_nodes(const Model& model) {
   std::vector<TransactionalNode> out;
-  std::map<std::string, std::int64_t> named;
-  for (std::size_t i = 0; i < model.clients.size(); ++i) {
-    const Client& client = model.clients[i];
-    const std::string name = client_name(client);
-    std::int64_t& before = named[name];
-    for (std::int64_t n = 1; is_transactional(client) && n <= client.count.greatest(); ++n) {
-      out.push_back({i, transactional_id(client, name + "-" + std::to_string(before + n))});
-    }
-    before += client.count.greatest();
+  for (const auto& [index, name] : client_nodes(model)) {
+    if (is_transactional(model.clients[index]))
+      out.push_back({index, transactional_id(model.clients[index], name)});
   }
   return out;
 }

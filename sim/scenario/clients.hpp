@@ -17,6 +17,15 @@ inline constexpr std::string_view kFuzzerName = "fuzzer";
 
 // The name of its kind when the scenario gives none.
 [[nodiscard]] std::string client_name(const Client& client);
+struct ClientNode {
+  std::size_t client = 0;  // index into the model's clients
+  std::string name;        // "consumer-3": entries with the same name continue its numbers
+};
+// In the order of the entries. Without members that only a "join" starts.
+[[nodiscard]] std::vector<ClientNode> client_nodes(const Model& model);
+// For each entry, what selects it alone in a setting: its name or, if others have that too, its
+// first node.
+[[nodiscard]] std::vector<std::string> client_addresses(const Model& model);
 // Empty for a consumer.
 [[nodiscard]] const ConfigMap& producer_configs(const Client& client);
 [[nodiscard]] bool reads_committed(const Client& client);

@@ -62,6 +62,7 @@ struct FaultOutcome {
   std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
   std::uint64_t denials = 0;        // of its user's requests or logins, until it was undone
   std::vector<CommandId> commands;  // given to the admin client, in this order
+  std::set<CommandId> conflicting;  // of those: they create a topic that exists in another form
   world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
   Duration early;                   // expire: the most that a deadline came before its time
   bool continued_other = false;     // it kept the state of another fault beyond that one's end

@@ -41,6 +41,20 @@ bool is_needless(const Action& action, const Hit& hit, const world::World& world
              : operation->changes_nothing(*image, world);
 }
 
+// Whether it creates a topic that exists with other numbers of partitions or replicas.
+bool finds_other_topic(const Action& action, const Watch& watch) {
+  const auto* creates = action.as<faults::CreateTopic>();
+  const auto* first = creates == nullptr ? nullptr : watch.find(creates->topic.name, 0);
+  if (first == nullptr) return false;
+  const Topic& asked = creates->topic;
+  const bool placed = !asked.assignment.empty();
+  const auto count =
+      static_cast<std::int32_t>(placed ? std::ssize(asked.assignment) : asked.partitions.value());
+  return watch.find(asked.name, count - 1) == nullptr || watch.find(asked.name, count) != nullptr ||
+         std::ssize(first->replicas) !=
+             (placed ? std::ssize(asked.assignment.front()) : asked.replication_factor.value());
+}
+
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {
   std::uint64_t sum = 0;
   // A heal may have taken some from `nodes`.
@@ -153,6 +167,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   // An operation that is under way may change the state first.
   const bool needless = commands_.empty() && is_needless(fault.action, hit, world, watch_);
+  const bool conflicts = commands_.empty() && finds_other_topic(fault.action, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool waits = kind.hits_messages() && openness_ != Openness::kClosed;
   const bool done = injector.apply() || waits;
@@ -165,6 +180,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
   if (needless) ++outcome.needless;
+  if (conflicts) outcome.conflicting.insert(injector.requests().begin(), injector.requests().end());
   for (const std::string& target : hit.unmatched) {
     if (!waits || !names_foreign({target}, std::nullopt))
       outcome.missed[Idle::kNoTarget].insert(target);

@@ -24,6 +24,7 @@ enum class Idle : std::uint8_t {
   kEndedAtOnce,
   kUnconfirmed,
   kTooLate,
+  kNoThrottling,
 };
 
 }  // namespace logarium::scenario

@@ -15,32 +15,6 @@
 namespace logarium::scenario {
 namespace {
 
-// The share of a producer's records that each partition gets. The most frequent keys are hashed,
-// and the others spread evenly.
-std::vector<double> partition_shares(const Client& producer, std::int64_t partitions) {
-  constexpr std::int64_t kKeysPerPartition = 32;
-  const bool zipf = producer.keys && producer.keys->shape == Number::Shape::kZipf;
-  const std::int64_t keys = producer.keys ? producer.keys->high + (zipf ? 0 : 1) : 0;
-  const std::int64_t most = kKeysPerPartition * partitions;
-  const std::int64_t hashed = zipf || keys <= most ? std::min(keys, most) : 0;
-  const double rest = hashed == 0 ? 1
-                      : zipf ? std::log(static_cast<double>(keys) / static_cast<double>(hashed))
-                             : 0;
-  std::vector<double> shares(static_cast<std::size_t>(partitions),
-                             rest / static_cast<double>(partitions));
-  double total = rest;
-  for (std::int64_t i = 0; i < hashed; ++i) {
-    const Bytes key = workload::key_of(static_cast<std::uint64_t>(i));
-    const PartitionIndex index =
-        client::partition_of_key(key.view(), static_cast<std::int32_t>(partitions));
-    const double weight = zipf ? 1 / static_cast<double>(i + 1) : 1;
-    shares[static_cast<std::size_t>(index.value())] += weight;
-    total += weight;
-  }
-  for (double& share : shares) share /= total;
-  return shares;
-}
-
 // Records per hour. While a partition is written, at least its slowest producer runs, and all
 // without a start or an end.
 double lowest_rate(const std::vector<const Client*>& producers, std::int64_t partitions,
@@ -70,6 +44,31 @@ double lowest_rate(const std::vector<const Client*>& producers, std::int64_t par
 }
 
 }  // namespace
+
+// The most frequent keys are hashed, and the others spread evenly.
+std::vector<double> partition_shares(const Client& producer, std::int64_t partitions) {
+  constexpr std::int64_t kKeysPerPartition = 32;
+  const bool zipf = producer.keys && producer.keys->shape == Number::Shape::kZipf;
+  const std::int64_t keys = producer.keys ? producer.keys->high + (zipf ? 0 : 1) : 0;
+  const std::int64_t most = kKeysPerPartition * partitions;
+  const std::int64_t hashed = zipf || keys <= most ? std::min(keys, most) : 0;
+  const double rest = hashed == 0 ? 1
+                      : zipf ? std::log(static_cast<double>(keys) / static_cast<double>(hashed))
+                             : 0;
+  std::vector<double> shares(static_cast<std::size_t>(partitions),
+                             rest / static_cast<double>(partitions));
+  double total = rest;
+  for (std::int64_t i = 0; i < hashed; ++i) {
+    const Bytes key = workload::key_of(static_cast<std::uint64_t>(i));
+    const PartitionIndex index =
+        client::partition_of_key(key.view(), static_cast<std::int32_t>(partitions));
+    const double weight = zipf ? 1 / static_cast<double>(i + 1) : 1;
+    shares[static_cast<std::size_t>(index.value())] += weight;
+    total += weight;
+  }
+  for (double& share : shares) share /= total;
+  return shares;
+}
 
 Resolution resolution_of(const Model& model, const std::string& topic,
                          std::optional<std::int32_t> partition) {

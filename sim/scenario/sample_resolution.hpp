@@ -4,10 +4,14 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/scenario/model.hpp"
 
 namespace logarium::scenario {
+
+// The share of a producer's records that each partition gets.
+[[nodiscard]] std::vector<double> partition_shares(const Client& producer, std::int64_t partitions);
 
 // The mean time between two simulated records of the partition that gets the fewest.
 struct Resolution {

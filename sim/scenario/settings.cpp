@@ -319,19 +319,20 @@ class Setter {
   }
 
   void clients() {
-    for (Client& one : model_.clients) {
-      if (one.kind == ClientKind::kProducer) {
-        client(one, one.config, ConfigKind::kProducer);
-        continue;
-      }
-      client(one, one.config, ConfigKind::kConsumer);
-      if (one.kind != ClientKind::kConsumer)
-        client(one, one.producer_config, ConfigKind::kProducer);
+    const bool by_name = std::ranges::count(model_.clients, setting_.of, client_name) > 0;
+    const std::vector<std::string> addresses = client_addresses(model_);
+    for (std::size_t i = 0; i < addresses.size(); ++i) {
+      Client& one = model_.clients[i];
+      const bool meant =
+          setting_.of.empty() || (by_name ? client_name(one) : addresses[i]) == setting_.of;
+      const bool produces = one.kind == ClientKind::kProducer;
+      client(one, one.config, produces ? ConfigKind::kProducer : ConfigKind::kConsumer, meant);
+      if (!produces && one.kind != ClientKind::kConsumer)
+        client(one, one.producer_config, ConfigKind::kProducer, meant);
     }
   }
 
-  void client(const Client& one, ConfigMap& config, ConfigKind kind) {
-    const bool meant = setting_.of.empty() || client_name(one) == setting_.of;
+  void client(const Client& one, ConfigMap& config, ConfigKind kind, bool meant) {
     const ConfigEntry* entry = find_config(kind, setting_.name);
     if (entry == nullptr) {
       if (meant && !setting_.of.empty() && unfit_.empty()) unfit_ = misplaced(kind, setting_.name);

@@ -19,7 +19,7 @@ enum class SettingScope : std::uint8_t { kAny, kBroker, kTopic, kClient };
 
 struct Setting {
   SettingScope scope = SettingScope::kAny;
-  std::string of;  // one topic, or one name of the scenario's clients; empty: all
+  std::string of;  // a topic, a client name, or one of client_addresses(); empty: all
   std::string name;
   std::string value;
   std::string text;  // as it was given

@@ -6,7 +6,7 @@ import sys
 import tempfile
 
 import labs
-from lab_history_test import config, confluent_kafka, fetches_from, place, read
+from lab_history_test import config, confluent_kafka, fetches_from, member, place, read
 from labs import Lab, has, program, same, with_each
 from serving import PATIENCE_S, eventually
 
@@ -122,6 +122,18 @@ def test_observer_does_not_hide_what_a_reset_skips(first):
         turn(lab, 'observer', 0, 20, commits=False, group='other')
         tool(lab, 'groups reset-offsets billing --to-latest --execute')
         expect(lab, {'offsets reset': 10})
+
+
+def test_offsets_of_a_deleted_group_are_not_reported_as_expired():
+    with Lab() as lab:
+        half_read(lab, JOINS)
+        tool(lab, 'groups delete billing')
+        consumer = member(lab, 'second')
+        fetches_from(consumer, 1)
+        place(lab, range(3))
+        read(consumer, 3)
+        consumer.close()
+        expect(lab, {'offsets deleted': 10})
 
 
 @with_each(JOINS, STORED)

@@ -135,6 +135,22 @@ def test_aborted_records_are_not_delivered_to_a_read_committed_consumer(case):
              (twice, consumed))
 
 
+@with_each(True, False)
+def test_output_of_an_input_in_an_open_transaction_waits_for_its_outcome(commit):
+    with Lab('--brokers', 1, *TOPICS) as lab:
+        worker = lab.client('worker')
+        worker.produce(records(1))
+        bank = WireProducer(lab.ports[1], 'bank', 'orders')
+        bank.write('value')
+        worker.produce([*records(1), ('key', 'value')], topic='invoices')
+        early = lab.judge(expect=COPIED)
+        has(early, verdict='inconclusive')
+        says(early['reasons'], '1 output has only an input whose transaction is open')
+        bank.end(commit)
+        eventually(lambda: lab.partition()['high_watermark'] == 3, 'the marker')
+        has(lab.judge(expect=COPIED), as_expected=commit)
+
+
 def test_false_out_of_range_is_in_the_entry_of_the_partition():
     with Lab() as lab:
         lab.client().produce(records(1))

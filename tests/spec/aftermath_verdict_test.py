@@ -363,10 +363,11 @@ class Advice(Case):
                        {'consumer': {'assign': 't'}}, {'consumer': other}]
             return experiment('request.timeout.ms', duration='70s', clients=clients,
                               faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
-        self.assertIn('would also raise the value of another', trial(2000)['problem'])
-        for fine in trial(2000, name='other'), trial(8000):
+        for fine, changed in ((trial(2000), ['consumer-1']),
+                              (trial(2000, name='other'), ['consumer']),
+                              (trial(8000), ['consumer-1', 'consumer-2'])):
             self.assertEqual((fine['set'], fine['effect']),
-                             (['client:consumer:request.timeout.ms=5000'], True))
+                             ([f'client:{one}:request.timeout.ms=5000' for one in changed], True))
 
 
 class Commits(Case):

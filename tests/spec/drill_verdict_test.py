@@ -29,6 +29,24 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_the_lost_broker_has_the_partition_that_the_keys_use(self):
+        one_key = producer('u', rate='10/s', keys={'uniform': [0, 0]})
+        for assignment, broker in ([[4], [5]], 5), ([[5], [4]], 4):
+            topics = [{'name': 't', 'assignment': [[1, 2, 3]]},
+                      {'name': 'u', 'partitions': 2, 'assignment': assignment}]
+            text = report('broker', '--no-advice', cluster={'brokers': 5}, topics=topics,
+                          clients=[producer(rate='50/s'), one_key])
+            self.assertRegex(text, rf'broker {broker} lost +1\d\d .* fail')
+
+    def test_advice_names_the_right_one_of_two_groups_without_client_names(self):
+        short = {'request.timeout.ms': 5000}
+        for timeout in 5000, 2000:
+            tuned = member(group='tuned', config={'request.timeout.ms': timeout})
+            text = report('coordinator', topics=[{'name': 't'}],
+                          cluster={'config': {'offsets.topic.num.partitions': 1}},
+                          clients=[producer(rate='10/s', config=short), member(), tuned])
+            self.assertRegex(text, r'request.timeout.ms=5000 .*\n +set on group g\n +tested')
+
     def test_a_fourth_replica_gains_although_clients_try_both_lost_brokers(self):
         cluster = {'brokers': 4, 'racks': ['a', 'b'],
                    'config': {'transaction.state.log.replication.factor': 3}}

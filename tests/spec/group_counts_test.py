@@ -88,7 +88,7 @@ class GroupCounts(Case):
         refused = member(name='x', topics='u', start='5s', config={'session.timeout.ms': 4000})
         result = run(topics=TOPICS, clients=[*WRITERS, member(name='w'), refused])
         self.assertEqual(result['verdict'], 'inconclusive')
-        self.assertIn('x-1 is no longer a member', str(result['reasons']))
+        self.assertIn('x-1 has stopped reading', str(result['reasons']))
 
     def test_a_stopped_member_is_no_cause_for_a_topic_of_others(self):
         refused = member(name='x', topics='u', config={'session.timeout.ms': 4000})

@@ -33,6 +33,24 @@ class Idle(unittest.TestCase):
                           ('reorder', by)):
                 self.assertEqual(idle(lasting('a', *fault)), why)
 
+    def test_a_limit_that_nothing_reaches_is_listed_and_keeps_the_verdict(self):
+        def quota(rate):
+            return [{'label': 'a', 'at': '1s',
+                     'set quota': {'client.id': 'p-1', 'producer_byte_rate': rate}}]
+
+        def throttle(limit, *more):
+            return [{'label': 'a', 'at': '1s',
+                     'throttle replication': {'topic': 't', 'limit': limit}}, *more]
+        away = {'at': '2s', 'for': '8s', 'stop': 'broker(2)'}
+        for faults, listed in ((quota('1GiB/s'), True), (quota('2KiB/s'), False),
+                               (throttle('20KiB/s'), True), (throttle('1GiB/s', away), True),
+                               (throttle('5KiB/s', away), False)):
+            result = run(strict=True, topics=LED_BY_1, clients=CLIENTS, faults=faults,
+                         phases=[{'chaos': '15s'}])
+            self.assertEqual({one['fault']: one['why'] for one in result['faults_without_effect']},
+                             {'a': 'nothing was throttled'} if listed else {}, faults)
+            self.assertTrue(result['verdict'] == 'pass' or not listed, result['reasons'])
+
     def test_the_same_subscription(self):
         for topics, why in ('t', {'a': 'the cluster was in that state already'}), (['t', 'u'], {}):
             fault = {'label': 'a', 'at': '5s',

@@ -385,6 +385,16 @@ class Import(unittest.TestCase):
         self.assertEqual(cluster(7, 'broker', 'a:1,b:1,c:1,d:1,e:1'), [None, 5, None])
         self.assertEqual(cluster(9, 'controller', 'a:1', '--rack', 'a=9'), [None, 1, 'a'])
 
+    def test_an_assignor_of_a_client_file_that_the_group_does_not_use_is_noted(self):
+        state = ('GROUP COORDINATOR (ID) ASSIGNMENT-STRATEGY STATE #MEMBERS\n'
+                 'my app n1:9092 (7) cooperative-sticky Stable 3\n')
+        for assignor, noted in ('RoundRobin', True), ('CooperativeSticky', False):
+            client = ('group.id=my app\npartition.assignment.strategy='
+                      f'org.apache.kafka.clients.consumer.{assignor}Assignor\n')
+            self.imported(OFFSETS + CLEAN + state, clients=[client])
+            self.assertEqual('decides the partition.assignment.strategy of: my' in self.notes,
+                             noted, self.notes)
+
     def test_groups_come_from_each_table(self):
         members = (
             'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT\n'

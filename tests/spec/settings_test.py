@@ -48,6 +48,9 @@ class Settings(unittest.TestCase):
         wide, narrow = 'client:linger.ms=1,200', 'linger.ms=5,50'
         done = run('compare', self.scenario, '--vary', wide, '--vary', narrow, code=BAD_INPUT)
         self.assertIn('client:linger.ms: a later --vary overrides it', done.stderr)
+        done = run('compare', self.scenario, '--vary', 'linger.ms=5,5ms', '--vary', narrow,
+                   code=BAD_INPUT)
+        self.assertIn('linger.ms: a later --vary overrides it', done.stderr)
 
     def test_a_spreadsheet_is_accompanied_by_the_reasons(self):
         self.scenario.write_text(json.dumps(SMALL | {'expect': {'at most': {'acked': 1}}}))

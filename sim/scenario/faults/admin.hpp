@@ -272,8 +272,6 @@ struct SetQuota final : Described<SetQuota, AdminFault> {
   bool apply(Injection& in) const override;
   [[nodiscard]] bool changes_nothing(const metadata::Image& image,
                                      const world::World& world) const override;
-
- private:
   // By Kafka's name of the quota; 0 removes it.
   [[nodiscard]] std::map<std::string, std::int64_t> quotas() const;
 };

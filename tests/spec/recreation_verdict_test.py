@@ -1,0 +1,83 @@
+#!/usr/bin/env python3
+"""A topic comes back in another form, or while a member is away. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import COMMITTED, Case, copier, member, producer, run
+
+UNKNOWN = 'UNKNOWN_TOPIC_OR_PARTITION'
+
+
+def keyed(topic='t', rate='20/s', keys=100):
+    return producer(topic, rate=rate, keys={'uniform': [0, keys - 1]})
+
+
+def recreated(topic, partitions):
+    return [fault(10, 'delete topic', topic),
+            fault(10.1, 'create topic', {'name': topic, 'partitions': partitions})]
+
+
+class FewerPartitions(Case):
+    def test_a_record_for_a_partition_that_is_gone_waits_for_its_delivery_timeout(self):
+        ends_early = {'phases': [{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '20s'}]}
+        for course, seconds in ({'duration': '60s'}, 120), (ends_early, 30):
+            result = run(topics=[{'name': 't', 'partitions': 3}], clients=[keyed()],
+                         faults=recreated('t', 1), **course)
+            self.assertAlmostEqual(result['counts']['seconds without acks'], seconds, delta=1)
+            cause = result['availability']['without_writes'][0]['causes'][0]
+            self.assertEqual(cause['error'], UNKNOWN)
+
+    def test_the_same_number_of_partitions_leaves_no_such_wait(self):
+        result = run(topics=[{'name': 't', 'partitions': 3}], clients=[keyed()],
+                     faults=recreated('t', 3), duration='60s')
+        self.assertLess(result['counts']['seconds without acks'], 6)
+
+    def test_a_transaction_waits_for_that_partition(self):
+        for readers in [], [{'consumer': {'assign': 'out', 'config': COMMITTED}}]:
+            result = run(topics=[{'name': 'in'}, {'name': 'out', 'partitions': 3}], duration='60s',
+                         clients=[keyed('in'), copier(), *readers], faults=recreated('out', 1))
+            wait = result['availability']['without_commits'][0]
+            self.assertAlmostEqual(wait['total_s'], 120, delta=1)
+            self.assertEqual(wait['causes'][0].get('error'), UNKNOWN, wait)
+
+
+class ExistingTopic(Case):
+    def test_a_topic_that_exists_in_another_form_is_refused(self):
+        for asked, verdict in (({}, 'pass'), ({'assignment': [[1, 2, 3]]}, 'pass'),
+                               ({'partitions': 6}, 'inconclusive'),
+                               ({'replication.factor': 2}, 'inconclusive')):
+            result = run(clients=[keyed()],
+                         faults=[fault(2, 'create topic', {'name': 't', **asked})])
+            self.assertEqual(result['verdict'], verdict, asked)
+            self.assertEqual('TOPIC_ALREADY_EXISTS' in str(result['reasons']), verdict != 'pass')
+
+
+class AbsentMember(Case):
+    def test_a_new_partition_waits_for_the_leader_of_a_classic_group(self):
+        for who in 'm-1', 'm-2':
+            result = run('--explain', topics=[{'name': 't', 'partitions': 2}], duration='90s',
+                         clients=[keyed(), member(name='m', count=2)],
+                         faults=[fault(8, 'crash', f'client({who})'), *recreated('t', 2)])
+            self.wait(result, 'without_reads', 40, 45, 'member died', 'session.timeout.ms')
+            self.assertTrue(all(one['effect'] for one in result['experiments']))
+
+
+class Outputs(Case):
+    def test_the_output_of_a_lost_input_repeats_no_other(self):
+        unclean = {'unclean.leader.election.enable': True}
+        topics = [{'name': 'in', 'assignment': [[1, 2]], 'config': unclean},
+                  {'name': 'out', 'assignment': [[3]]}]
+        for keys in 10, 1_000_000:
+            result = run(topics=topics, duration='70s',
+                         clients=[keyed('in', '10/s', keys), copier()],
+                         faults=[fault(5, 'stop', 'broker(2)', 15),
+                                 fault(15, 'crash', 'broker(1)', 25)],
+                         expect={'verdict': 'explained loss',
+                                 'outputs': [{'from': 'in', 'to': 'out', 'times': 'at most once'}]})
+            self.assertGreater(result['counts']['lost'], 90)
+            self.assertTrue(result['as_expected'], result['reasons'])
+
+
+if __name__ == '__main__':
+    unittest.main()
