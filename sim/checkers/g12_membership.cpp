@@ -60,8 +60,10 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         check_join(e, findings);
     } else if (api == ApiKey::kConsumerGroupHeartbeat) {
       check_step(e, findings);
-      if (answered_at_once && acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response)))
+      if (answered_at_once && acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response))) {
+        check_subscription(e, findings);
         check_target(e, findings);
+      }
     } else if (api == ApiKey::kHeartbeat) {
       check_sender<HeartbeatResponse>(e, &HeartbeatRequest::generation_id, findings);
     } else if (api == ApiKey::kSyncGroup) {
@@ -174,6 +176,23 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
            {fmt::format("group {} accepted a JoinGroup and ignored its subscription",
                         request.group_id),
             "a rebalance with the new subscription", "the member's former subscription"});
+  }
+
+  void check_subscription(const Exchange& e, Findings& findings) const {
+    const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
+    const group::ConsumerGroup* group = group_with_member(e, request);
+    if (group == nullptr || request.member_epoch < 0) return;
+    const auto& about = group->members().at(request.member_id).about;
+    const auto& names = request.subscribed_topic_names;
+    const auto& regex = request.subscribed_topic_regex;
+    const auto as_set = [](const auto& list) { return std::set(list.begin(), list.end()); };
+    if ((!names || as_set(*names) == as_set(about.subscribed_topic_names)) &&
+        (!regex || *regex == about.subscribed_topic_regex.value_or("")))
+      return;
+    report(findings, e.at,
+           {fmt::format("group {} accepted a heartbeat and ignored its subscription",
+                        request.group_id),
+            "the new subscription", "the member's former subscription"});
   }
 
   void check_target(const Exchange& e, Findings& findings) {

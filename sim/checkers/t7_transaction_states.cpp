@@ -171,6 +171,13 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
         std::ssize(home->committed_isr()) < home->effective_min_isr() ||
         step.world.input_delay(step.at.node).ns > 0)
       return;
+    // The log refuses a record that may be too large.
+    std::size_t bytes = 256 + name.size();
+    for (const TopicPartition& one : held.partitions) bytes += one.topic.size() + 16;
+    const log::Config& limits = *home->log().identity().config;
+    if (std::cmp_greater(bytes,
+                         std::min<std::int64_t>(limits.max_message_bytes, limits.segment_bytes)))
+      return;
     const std::tuple key(name, held.started_ms.value_or(0), *home->partition_epoch());
     const std::int64_t audits = before.contains(key) ? before.at(key) + 1 : 0;
     overdue_[step.at.node][key] = audits;

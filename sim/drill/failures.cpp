@@ -332,7 +332,7 @@ class FailureList {
       if (client.group != group) continue;
       members += client.count.value();
       for (const std::string& topic : client.topics)
-        partitions = std::max(partitions, std::ssize(layout_.topics.at(topic).assignment));
+        partitions = std::max(partitions, std::ssize(layout_.topics.at(topic).in_use));
     }
     return members > partitions;
   }
@@ -355,7 +355,8 @@ class FailureList {
     if (wants("consumer")) {
       if (has_idle_members(group)) {
         notes_.push_back(fmt::format(
-            "{} has more members than partitions, so the one that dies may have had none", group));
+            "{} has more members than partitions in use, so the one that dies may have had none",
+            group));
       }
       add({"consumer",
            "consumer",

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "engine/group/coordinator.hpp"
@@ -35,6 +36,31 @@ void inherit_min_isr(const std::map<std::int64_t, std::int64_t>& brokers, Layout
   }
 }
 
+// A copier's outputs have the keys, the rates and the sizes of its inputs.
+void add_writes(const scenario::Model& model, const scenario::Client& client,
+                std::set<std::string>& visited, Layout::Topic& topic) {
+  if (client.kind == scenario::ClientKind::kCopier) {
+    for (const std::string& input : client.topics) {
+      if (!visited.insert(input).second) continue;
+      for (const scenario::Client& source : model.clients) {
+        if (source.topic == input) add_writes(model, source, visited, topic);
+      }
+    }
+    return;
+  }
+  const double bytes =
+      static_cast<double>(client.rate.value()) * static_cast<double>(client.value_size.value());
+  topic.bytes_per_hour += bytes;
+  // Transfers write each account to the partition with its number.
+  const bool by_account = client.kind == scenario::ClientKind::kTransfers && visited.empty();
+  const std::int64_t partitions = std::ssize(topic.assignment);
+  const std::vector<double> shares = scenario::partition_shares(
+      client, by_account ? std::min(partitions, client.accounts) : partitions);
+  for (std::size_t i = 0; i < shares.size(); ++i) {
+    if (shares[i] > 0) topic.in_use[i] += shares[i] * bytes;
+  }
+}
+
 void add_traffic(const scenario::Model& model, Layout& layout) {
   const auto add_coordinator = [&layout](std::string_view name, const std::string& key) {
     const auto topic = layout.topics.find(std::string(name));
@@ -45,22 +71,18 @@ void add_traffic(const scenario::Model& model, Layout& layout) {
   };
   for (const std::string& id : scenario::transactional_ids(model))
     add_coordinator(txn::kStateTopic, id);
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> copied;
   for (const scenario::Client& client : model.clients) {
     if (!client.group.empty()) add_coordinator(group::kOffsetsTopic, client.group);
     const auto found = layout.topics.find(client.topic);
     if (found == layout.topics.end()) continue;
     Layout::Topic& topic = found->second;
     topic.written = true;
-    const double bytes =
-        static_cast<double>(client.rate.value()) * static_cast<double>(client.value_size.value());
-    topic.bytes_per_hour += bytes;
-    // A copier's outputs have the keys of its inputs.
-    const std::vector<double> shares = scenario::partition_shares(
-        client.kind == scenario::ClientKind::kProducer ? client : scenario::Client(),
-        std::ssize(topic.assignment));
-    for (std::size_t i = 0; i < shares.size(); ++i) {
-      if (shares[i] > 0) topic.in_use[i] += shares[i] * bytes;
-    }
+    // Copiers of one group share their inputs.
+    std::set<std::string> own;
+    std::set<std::string>& visited =
+        client.group.empty() ? own : copied[{client.group, client.topic}];
+    add_writes(model, client, visited, topic);
   }
 }
 

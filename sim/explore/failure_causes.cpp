@@ -26,7 +26,10 @@ std::string longest_cause(const WaitLists& lists, const Wanted& wanted) {
     if (first != waits->end() && (longest == nullptr || first->total > longest->total))
       longest = &*first;
   }
-  return longest != nullptr ? "; " + longest->why() : "";
+  if (longest == nullptr) return {};
+  // Several causes have one name.
+  const auto number = static_cast<int>(longest->reasons.front().cause.why);
+  return "; " + longest->why() + ' ' + std::to_string(number);
 }
 
 template <class Key>

@@ -264,7 +264,7 @@ class Shrinker {
       any = take(shorter_waits()) || any;
       any = take(lower_rates()) || any;
       any = take(round_amounts(violates)) || any;
-      any = take(plainer_targets()) || any;
+      any = take(plainer_targets(violates)) || any;
       any = take(fewer_settings(9, violates)) || any;
     }
   }

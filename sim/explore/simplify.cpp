@@ -306,7 +306,7 @@ Simplification shorter_waits() {
 }
 
 // The steps of a list: three words, then each of its items.
-Simplification plainer_targets() {
+Simplification plainer_targets(bool may_grow) {
   const auto steps_of = [](const Tree* list) { return kSets.size() + list->items.size(); };
   return {"targets",
           [=](const Tree& tree) {
@@ -322,6 +322,7 @@ Simplification plainer_targets() {
                 continue;
               }
               if (step < kSets.size()) {
+                if (!may_grow) return false;
                 *list = Tree::of(kSets[step]);
               } else {
                 const auto item = static_cast<std::ptrdiff_t>(step - kSets.size());

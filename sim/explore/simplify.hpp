@@ -34,7 +34,7 @@ struct Simplification {
 // Less time between one fault and the next.
 [[nodiscard]] Simplification shorter_waits();
 // One word for a list of nodes ("brokers"), or a shorter list.
-[[nodiscard]] Simplification plainer_targets();
+[[nodiscard]] Simplification plainer_targets(bool may_grow = true);
 // "5s" for "5123981312ns".
 [[nodiscard]] Simplification round_amounts(bool may_grow = true);
 

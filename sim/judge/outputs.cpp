@@ -13,6 +13,7 @@
 #include "sim/judge/evidence.hpp"
 #include "sim/run/run.hpp"
 #include "sim/workload/copy_history.hpp"
+#include "sim/workload/producer_application.hpp"
 #include "sim/workload/record_value.hpp"
 
 namespace logarium::run {
@@ -89,19 +90,24 @@ std::int64_t total_of(const RecordCounts& records) {
   return sum;
 }
 
-// By the number of their application.
+// By the number of their application; null for a plain producer.
 using Copiers = std::map<std::uint16_t, const workload::CopyHistory*>;
 
 Copiers copiers_of(const Run& run) {
   Copiers out;
   for (const NodeIndex node : run.driver().roster().clients) {
     const workload::Application* application = run.world().application(node);
-    if (application == nullptr || application->copy_history() == nullptr) continue;
+    if (application == nullptr ||
+        (application->copy_history() == nullptr &&
+         dynamic_cast<const workload::ProducerApplication*>(application) == nullptr))
+      continue;
     const workload::History& own = *application->history();
     if (own.begun() == 0) continue;
     const workload::Uid any = own.sends().empty() ? own.open().front().uid : own.sends().back().uid;
     out[workload::application_of(any)] = application->copy_history();
   }
+  // Without a copier, producers may stand for both ends of a pipeline.
+  if (std::ranges::all_of(out, [](const auto& one) { return one.second == nullptr; })) out.clear();
   return out;
 }
 
@@ -115,7 +121,8 @@ struct KeyBalance {
 workload::Uid origin_of(workload::Uid uid, const Copiers& copiers) {
   for (;;) {
     const auto copier = copiers.find(workload::application_of(uid));
-    if (copier == copiers.end() || workload::counter_of(uid) >= copier->second->inputs.size())
+    if (copier == copiers.end() || copier->second == nullptr ||
+        workload::counter_of(uid) >= copier->second->inputs.size())
       return uid;
     uid = copier->second->input_of(uid);
   }
@@ -136,6 +143,8 @@ KeyBalance balance_of(const RecordCounts& records, const RecordCounts& aborted,
       const auto [input, absent] = inputs.try_emplace(origin, 1);
       if (absent) ++(of_aborted.contains(origin) ? out.of_aborted : out.unmatched);
       input->second -= times;
+    } else if (copiers.contains(workload::application_of(uid)) && !inputs.contains(uid)) {
+      out.unmatched += times;
     } else {
       untraced += times;
     }
@@ -221,15 +230,20 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   const KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
-  std::int64_t of_open = 0;     // outputs whose key only inputs in open transactions have
+  std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
   const RecordCounts none;
   for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const bool has_output = found != outputs.keys.end();
     const RecordCounts& aborted = inputs.aborted.contains(key) ? inputs.aborted.at(key) : none;
-    const KeyBalance balance = has_output ? balance_of(records, aborted, found->second, copiers)
-                                          : KeyBalance{total_of(records)};
+    KeyBalance balance = has_output ? balance_of(records, aborted, found->second, copiers)
+                                    : KeyBalance{total_of(records)};
+    std::int64_t open = inputs.open.contains(key) ? total_of(inputs.open.at(key)) : 0;
+    for (std::int64_t* excess : {&balance.unmatched, &balance.repeated}) {
+      const std::int64_t some = std::min(open, *excess);
+      open -= some, *excess -= some, of_open += some;
+    }
     out.of_aborted += balance.of_aborted;
     out.unmatched += balance.unmatched;
     if (balance.of_aborted > 0 && out.aborted_keys.size() < kKeysShown)

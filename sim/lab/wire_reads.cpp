@@ -42,6 +42,7 @@ std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
 void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex broker,
                           const Message& request) {
   doubts_.requested(client.node, request);
+  connected_since_.try_emplace(client.node, run_.world().now());
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, broker, as<protocol::FetchRequest>(request));
   offsets_requested(client, request);
@@ -105,7 +106,8 @@ bool WireReads::joining(NodeIndex client, const std::string& group) const {
 
 void WireReads::left(const Client& client) {
   doubts_.disconnected(client.node);
-  first_searches_.erase(client.node);
+  connected_since_.erase(client.node);
+  listed_.erase(client.node);
   for (auto& [group, own] : memberships_[client.node])
     own.disconnected = std::exchange(own.active, false) || own.disconnected;
   std::erase_if(searching_since_,
@@ -143,8 +145,6 @@ bool WireReads::has_real_member(const std::string& group) {
 WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
   const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
   if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
-  if (const auto& sought = first_searches_[client.node]; fresh && sought.contains(group))
-    membership->second.first_sought = sought.at(group);
   const history::ReaderId reader = reader_of_group(group);
   if (!membership->second.active && !has_real_member(group))
     doubts_.first_member(client.node, reader);
@@ -176,8 +176,7 @@ void WireReads::hear_search(const Client& client, const Message& request) {
   const Instant now = run_.world().now();
   const auto& own = memberships_[client.node];
   for (const std::string& group : protocol::touched_by(request).groups) {
-    sought_groups_[client.node].insert(group);
-    first_searches_[client.node].try_emplace(group, now);
+    sought_groups_[client.node].try_emplace(group, now);
     if (const auto member = own.find(group); member != own.end() && member->second.active) continue;
     const Duration time =
         now - searching_since_.try_emplace({client.node, group}, now).first->second;
@@ -292,7 +291,7 @@ void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsRes
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (ref) interrupted_.erase({client.node, *ref});
       if (ref && one.error_code == protocol::ErrorCode::kNone && one.offset >= 0)
-        listed_[{client.node, *ref}].insert(Offset(one.offset));
+        listed_[client.node][*ref].insert(Offset(one.offset));
       if (ref && is_new_to(client, *ref)) doubts_.offset_listed(client.node, *ref, one.error_code);
     }
   }
@@ -383,8 +382,8 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
   return run::missing_offset(run_.suite().state(), history(), reader, ref);
 }
 
-void WireReads::position(history::ReaderId id, PartitionRef ref, Offset to, const Hint& hint,
-                         bool new_line) {
+void WireReads::position(const Client& client, history::ReaderId id, PartitionRef ref, Offset to,
+                         const Hint& hint, bool new_line) {
   history::Reader& reader = history().reader(id);
   const history::Reading* reading = history().reading(id, ref);
   const bool first = reading == nullptr || !reading->start;
@@ -393,6 +392,11 @@ void WireReads::position(history::ReaderId id, PartitionRef ref, Offset to, cons
   const bool anew = !reader.joins && new_line && hint.committed != to && why != Skip::kRecreated &&
                     hint.error != protocol::ErrorCode::kOffsetOutOfRange;
   if (first || anew) starts_[{id, ref}] = why;
+  if (const auto& sought = sought_groups_[client.node];
+      first && reader.joins && why == Skip::kNoCommittedOffset && sought.contains(reader.group) &&
+      std::max(sought.at(reader.group), connected_since_.at(client.node)) <
+          history().partitions().at(ref).created)
+    awaited_[{id, ref}] = client.node;
   if (hint.resumes_at(to)) reader.resumed = hint.group;
   // The other readers of its group answer for the records that they have passed.
   const Offset passed = std::min(to, read_by_peers(id, ref));
@@ -447,7 +451,7 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
         history().reader(reader).read_committed = request.isolation_level == 1;
         namesakes_.moved(line, {client.node, broker, reader, *ref}, to,
                          hint.resumes_at(to) ? hint.group : "");
-        position(reader, *ref, to, hint, before < Offset(0));
+        position(client, reader, *ref, to, hint, before < Offset(0));
       }
       run_.clients().skip_invisible(run_.suite().state(), *ref);
     }

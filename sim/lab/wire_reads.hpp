@@ -83,9 +83,8 @@ class WireReads {
   };
   struct Membership {
     bool active = false;
-    bool disconnected = false;      // it is not active since its client closed all connections
-    Instant since{0};               // it last became active
-    Instant first_sought = kNever;  // its coordinator, by the process that joined first
+    bool disconnected = false;  // it is not active since its client closed all connections
+    Instant since{0};           // it last became active
     Members members;
     // One member's leave ends `active`, while others with its client.id go on fetching.
     [[nodiscard]] bool may_fetch(const std::string& topic) const {
@@ -148,8 +147,8 @@ class WireReads {
   [[nodiscard]] Offset read_by_peers(history::ReaderId reader, PartitionRef ref);
   [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
                                          const Hint& hint);
-  void position(history::ReaderId reader, PartitionRef ref, Offset to, const Hint& hint,
-                bool new_line);
+  void position(const Client& client, history::ReaderId reader, PartitionRef ref, Offset to,
+                const Hint& hint, bool new_line);
   void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);
   void deliver(Ledger::Line line, const Client& client, PartitionRef ref,
                const protocol::Batch& batch);
@@ -196,13 +195,15 @@ class WireReads {
   std::map<std::pair<std::string, PartitionRef>, EarlyCommit> beyond_end_;  // of those last ones
   // Why a reader last started where it did, in case that turns out to skip records of its group.
   std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
-  std::map<std::pair<NodeIndex, PartitionRef>, std::set<Offset>> listed_;  // by ListOffsets
-  std::map<std::pair<std::string, Uuid>, Instant> first_commits_;          // by group and topic
+  std::map<NodeIndex, std::map<PartitionRef, std::set<Offset>>> listed_;  // by ListOffsets
+  std::map<std::pair<std::string, Uuid>, Instant> first_commits_;         // by group and topic
   std::set<std::string> ambiguous_;
   Refused refused_;
-  std::map<NodeIndex, std::set<std::string>> sought_groups_;  // with FindCoordinator
+  std::map<NodeIndex, std::map<std::string, Instant>> sought_groups_;  // first, by FindCoordinator
+  std::map<NodeIndex, Instant> connected_since_;
+  // Members that had looked for their coordinator, and stayed, when the partition was created.
+  std::map<std::pair<history::ReaderId, PartitionRef>, NodeIndex> awaited_;
   std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;
-  std::map<NodeIndex, std::map<std::string, Instant>> first_searches_;  // since it connected
   std::map<std::string, Duration> longest_searches_;
 };
 

@@ -71,7 +71,7 @@ history::ReaderId WireReads::committer(const Commit& commit) {
     const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
     if (!own && !known && !(assigns && reader.group.empty())) continue;
     const bool reads = assigns && reading.wanted && (own || known || !commit.maybe_tool);
-    const std::set<std::string>& sought = sought_groups_[node];
+    const auto& sought = sought_groups_[node];
     const Rank rank{reads,
                     own && reads,
                     known || (own && !commits_.contains({group, ref})),
@@ -168,20 +168,20 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
     history().owed(reader, ref, {from, offset, start->second});
 }
 
-// A group commits for a partition that it has never fetched. It began at an offset that a member
-// had listed or, at the latest, at the end of the log when it subscribed.
+// A group commits for a partition that it has never fetched. It began at the end of the log when it
+// subscribed, or at a later offset that a member has listed.
 void WireReads::begin_without_fetch(history::ReaderId id, PartitionRef ref, Offset commit) {
   const history::Reader& reader = history().readers()[id];
   const history::Reading* reading = history().reading(id, ref);
   if (!reader.joins || reading == nullptr || reading->start || read_by_peers(id, ref) >= Offset(0))
     return;
-  std::optional<Offset> start;
+  Offset start = std::min(reading->end_when_wanted, commit);
   for (const history::ClientId member : reader.clients) {
-    const std::set<Offset>& listed = listed_[{NodeIndex(member), ref}];
+    const std::set<Offset>& listed = listed_[NodeIndex(member)][ref];
     if (const auto above = listed.upper_bound(commit); above != listed.begin())
-      start = std::max(start, std::optional(*std::prev(above)));
+      start = std::max(start, *std::prev(above));
   }
-  history().began(id, ref, std::min(start.value_or(reading->end_when_wanted), commit));
+  history().began(id, ref, start);
 }
 
 void WireReads::store(const Commit& commit) {
@@ -271,28 +271,18 @@ void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
 // librdkafka joins a classic group only once one of its topics exists.
 void WireReads::add_awaited_topics(run::Evidence& evidence) const {
   std::set<std::pair<std::string, std::string>> noted;
-  for (const auto& [ref, partition] : history_->partitions()) {
-    for (const auto& [id, reading] : partition.readings) {
-      const history::Reader& reader = history_->readers()[id];
-      const auto waited = [&, created = partition.created](history::ClientId client) {
-        const auto own = memberships_.find(NodeIndex(client));
-        return own != memberships_.end() && own->second.contains(reader.group) &&
-               own->second.at(reader.group).first_sought < created;
-      };
-      const auto why = starts_.find({id, ref});
-      const auto member = std::ranges::find_if(reader.clients, waited);
-      if (!reader.joins || member == reader.clients.end() || why == starts_.end() ||
-          why->second != history::Skip::kNoCommittedOffset || !evidence.covers(partition.topic) ||
-          reading.start.value_or(Offset(0)) == Offset(0))
-        continue;
-      evidence.hidden_misses.push_back(
-          {*member, id, reader.group, partition.topic, reading.start->value()});
-      if (!noted.emplace(reader.group, partition.topic).second) continue;
-      evidence.remarks.push_back(printable(fmt::format(
-          "group {} has passed the first records of {}, which was created while its consumer ran; "
-          "if that had subscribed already, they are skipped (auto.offset.reset)",
-          reader.group, partition.topic)));
-    }
+  for (const auto& [key, member] : awaited_) {
+    const history::Partition& partition = history_->partitions().at(key.second);
+    const std::string& group = history_->readers()[key.first].group;
+    const Offset start = partition.readings.at(key.first).start.value_or(Offset(0));
+    if (start == Offset(0) || !evidence.covers(partition.topic)) continue;
+    evidence.hidden_misses.push_back(
+        {member.value(), key.first, group, partition.topic, start.value()});
+    if (!noted.emplace(group, partition.topic).second) continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "group {} has passed the first records of {}, which was created while its consumer ran; "
+        "if that had subscribed already, they are skipped (auto.offset.reset)",
+        group, partition.topic)));
   }
 }
 

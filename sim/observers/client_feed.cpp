@@ -51,10 +51,14 @@ std::uint64_t next_ended_batch(const std::vector<Note>& notes, std::size_t& at) 
   return 0;
 }
 
-// Whether the topic was re-created with too few partitions to have this one.
-bool is_left_out(const history::History& history, const std::string& topic, PartitionRef ref) {
+// The deleted partition, if the topic was re-created with too few partitions to have this one.
+std::optional<PartitionRef> left_out(const history::History& history, history::WriterId writer,
+                                     PartitionRef ref) {
+  const std::string& topic = history.writers()[writer].topic;
   const std::vector<PartitionRef>& present = history.partitions_of(topic);
-  return !present.empty() && ref.partition.value() >= std::ssize(present);
+  if (present.empty() || ref.partition.value() < std::ssize(present)) return std::nullopt;
+  const std::optional<PartitionRef> last = history.newest({topic, ref.partition});
+  return last && history.partitions().at(*last).deleted ? last : std::nullopt;
 }
 
 // The offset that OffsetFetch would return. A commit of this event does not count yet.
@@ -327,10 +331,10 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
   } else if (write.outcome == history::Outcome::kUnanswered) {
     history_.sent_without_acks(id, result.partition, since, now);
   } else if (placed) {
-    history::Waiter& waiter = history_.waiter(id, result.partition);
-    const bool replaced = history_.partitions().at(result.partition).deleted &&
-                          !history_.partitions_of(writer.topic).empty() &&
-                          !is_left_out(history_, writer.topic, result.partition);
+    const std::optional<PartitionRef> gone = left_out(history_, id, result.partition);
+    history::Waiter& waiter = history_.waiter(id, gone.value_or(result.partition));
+    const bool replaced = !gone && history_.partitions().at(result.partition).deleted &&
+                          !history_.partitions_of(writer.topic).empty();
     if (!replaced) waiter.failed(since, now);
     waiter.last_error = write.error;
   } else if (result.error == protocol::ErrorCode::kTopicAuthorizationFailed) {
@@ -370,9 +374,9 @@ void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::W
     const checkers::PartitionState* partition = scene.state.find(ref);
     const Instant since = sent_at(uid).value_or(now);
     if (now - since < kWorthAsking) continue;
-    if ((partition != nullptr && !partition->deleted) ||
-        is_left_out(history_, history_.writers()[writer].topic, ref))
-      history_.waiter(writer, ref).waits(since, now);
+    const std::optional<PartitionRef> gone = left_out(history_, writer, ref);
+    if (gone || (partition != nullptr && !partition->deleted))
+      history_.waiter(writer, gone.value_or(ref)).waits(since, now);
   }
   if (!queued.empty()) return;
   // Without metadata, or if it was paused within a send, its records have no partition yet.

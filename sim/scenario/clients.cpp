@@ -53,6 +53,9 @@ bool misses_added_partitions(const Model& model, const Client& client, const std
       partitions = std::max(one.partitions.least(), std::ssize(one.assignment));
   }
   const auto adds = [&](const Fault& fault) {
+    if (const auto* again = fault.action.as<faults::CreateTopic>();
+        again != nullptr && partitions > 0)
+      return again->topic.name == topic && again->topic.partitions.greatest() > partitions;
     const auto* added = fault.action.as<faults::AddPartitions>();
     return added != nullptr && added->topic == topic && added->partitions > partitions;
   };

@@ -1,6 +1,7 @@
 // Driver: applying faults.
 
 #include <algorithm>
+#include <bit>
 
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -50,9 +51,11 @@ bool finds_other_topic(const Action& action, const Watch& watch) {
   const bool placed = !asked.assignment.empty();
   const auto count =
       static_cast<std::int32_t>(placed ? std::ssize(asked.assignment) : asked.partitions.value());
+  const std::int64_t factor =
+      placed ? std::ssize(asked.assignment.front()) : asked.replication_factor.value();
+  // A reassignment has further replicas, which are not in sync yet.
   return watch.find(asked.name, count - 1) == nullptr || watch.find(asked.name, count) != nullptr ||
-         std::ssize(first->replicas) !=
-             (placed ? std::ssize(asked.assignment.front()) : asked.replication_factor.value());
+         std::ssize(first->replicas) < factor || std::popcount(first->isr.value()) > factor;
 }
 
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {
@@ -167,7 +170,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   // An operation that is under way may change the state first.
   const bool needless = commands_.empty() && is_needless(fault.action, hit, world, watch_);
-  const bool conflicts = commands_.empty() && finds_other_topic(fault.action, watch_);
+  const bool conflicts = finds_other_topic(fault.action, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool waits = kind.hits_messages() && openness_ != Openness::kClosed;
   const bool done = injector.apply() || waits;

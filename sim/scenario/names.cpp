@@ -44,7 +44,8 @@ Names::Names(const Model& model, Naming naming)
   for (const Fault& fault : model.faults) {
     if (!fault.label.empty()) labels_.insert(fault.label);
     if (const auto* creates = fault.action.as<faults::CreateTopic>()) {
-      topics_.emplace(creates->topic.name, creates->topic.partitions.greatest());
+      auto& most = topics_[creates->topic.name];
+      most = std::max(most, creates->topic.partitions.greatest());
     }
   }
   for (const Fault& fault : model.faults) {

@@ -321,6 +321,11 @@ class Setter {
   void clients() {
     const bool by_name = std::ranges::count(model_.clients, setting_.of, client_name) > 0;
     const std::vector<std::string> addresses = client_addresses(model_);
+    for (const auto& [index, node] : client_nodes(model_)) {
+      if (!by_name && node == setting_.of && node != addresses[index])
+        unfit_ = fmt::format("a setting applies to all clients of an entry; write client:{}:{}",
+                             addresses[index], setting_.name);
+    }
     for (std::size_t i = 0; i < addresses.size(); ++i) {
       Client& one = model_.clients[i];
       const bool meant =

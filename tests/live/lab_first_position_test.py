@@ -94,5 +94,22 @@ def test_records_of_a_topic_that_a_consumer_may_have_waited_for_are_in_doubt(wai
         says(verdict['reasons'], '5 more are in doubt' if waits else '')
 
 
+def test_earlier_process_with_the_same_client_id_leaves_no_trace():
+    with Lab('--topic', 'other') as lab:
+        first = confluent_kafka.Consumer(config(lab, 'billing', group_id='billing'))
+        first.subscribe(['other'])
+        fetches_from(first, 1)
+        first.close()
+        del first
+        eventually(lambda: not lab.state()['clients'][0]['connections'], 'no connection')
+        lab.fault({'create topic': {'name': 'orders'}})
+        lab.leader('orders')
+        place(lab, range(5))
+        second = member(lab)
+        fetches_from(second, 1)
+        second.close()
+        has(lab.judge(expect={'at most': {'skipped': 0}}), verdict='pass')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

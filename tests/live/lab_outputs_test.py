@@ -135,14 +135,15 @@ def test_aborted_records_are_not_delivered_to_a_read_committed_consumer(case):
              (twice, consumed))
 
 
-@with_each(True, False)
-def test_output_of_an_input_in_an_open_transaction_waits_for_its_outcome(commit):
+@with_each((True, 'key'), (False, 'key'), (True, 'k0'), (False, 'k0'))
+def test_output_of_an_input_in_an_open_transaction_waits_for_its_outcome(case):
+    commit, key = case
     with Lab('--brokers', 1, *TOPICS) as lab:
         worker = lab.client('worker')
         worker.produce(records(1))
         bank = WireProducer(lab.ports[1], 'bank', 'orders')
-        bank.write('value')
-        worker.produce([*records(1), ('key', 'value')], topic='invoices')
+        bank.write('value', key)
+        worker.produce([*records(1), (key, 'value')], topic='invoices')
         early = lab.judge(expect=COPIED)
         has(early, verdict='inconclusive')
         says(early['reasons'], '1 output has only an input whose transaction is open')

@@ -6,7 +6,7 @@ import re
 import unittest
 
 from late_verdict_test import QUICK, SHORT, WRITER
-from verdict_test import Case, call, member, producer
+from verdict_test import Case, call, copier, member, producer
 
 KEYED = producer(rate='10/s', keys={'uniform': [0, 999]})
 TWO = {'name': 't', 'partitions': 2, 'config': {'min.insync.replicas': 2}}
@@ -37,6 +37,17 @@ class Drill(Case):
             text = report('broker', '--no-advice', cluster={'brokers': 5}, topics=topics,
                           clients=[producer(rate='50/s'), one_key])
             self.assertRegex(text, rf'broker {broker} lost +1\d\d .* fail')
+
+    def test_copiers_and_transfers_use_only_some_partitions(self):
+        keys = producer(rate='10/s', keys={'uniform': [0, 0]})
+        transfers = {'transfers': {'topic': 'u', 'accounts': 2, 'rate': '2/s'}}
+        for writer, assignment in ((copier(**{'from': 't', 'to': 'u'}), [[4], [5]]),
+                                   (transfers, [[5], [5], [1], [4]])):
+            topics = [{'name': 't', 'assignment': [[1, 2, 3]]},
+                      {'name': 'u', 'partitions': len(assignment), 'assignment': assignment}]
+            text = report('broker', '--no-advice', cluster={'brokers': 5}, topics=topics,
+                          clients=[keys, writer])
+            self.assertRegex(text, r'broker 5 lost +\d+ .* fail')
 
     def test_advice_names_the_right_one_of_two_groups_without_client_names(self):
         short = {'request.timeout.ms': 5000}

@@ -28,6 +28,12 @@ class FewerPartitions(Case):
             cause = result['availability']['without_writes'][0]['causes'][0]
             self.assertEqual(cause['error'], UNKNOWN)
 
+    def test_that_record_waits_once(self):
+        result = run(topics=[{'name': 't', 'partitions': 2}], clients=[keyed(keys=1000)],
+                     faults=[fault(10, 'delete topic', 't'), fault(12, 'create topic', {'name': 't'})],
+                     duration='45s')
+        self.assertAlmostEqual(result['counts']['partition-seconds without writes'], 123, delta=2)
+
     def test_the_same_number_of_partitions_leaves_no_such_wait(self):
         result = run(topics=[{'name': 't', 'partitions': 3}], clients=[keyed()],
                      faults=recreated('t', 3), duration='60s')
@@ -51,6 +57,24 @@ class ExistingTopic(Case):
                          faults=[fault(2, 'create topic', {'name': 't', **asked})])
             self.assertEqual(result['verdict'], verdict, asked)
             self.assertEqual('TOPIC_ALREADY_EXISTS' in str(result['reasons']), verdict != 'pass')
+
+    def test_other_operations_do_not_change_that(self):
+        move = fault(2, 'reassign', {'partition': 't-0', 'replicas': [1, 2, 4]})
+        change = fault(3, 'change config', {'topic': 't', 'config': {'retention.ms': 600000}})
+        for partitions, verdict in (1, 'pass'), (6, 'inconclusive'):
+            result = run(cluster={'brokers': 4}, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                         clients=[keyed()],
+                         faults=[fault(1, 'pause', 'broker(4)', 4), move, change,
+                                 fault(3, 'create topic', {'name': 't', 'partitions': partitions})])
+            self.assertEqual(result['verdict'], verdict, result['reasons'])
+
+    def test_a_consumer_can_name_the_partitions_of_a_larger_topic(self):
+        for assign, complete in ('t', False), (['t-0', 't-1', 't-2'], True):
+            result = run(clients=[keyed(), {'consumer': {'assign': assign, 'start': '30s'}}],
+                         faults=recreated('t', 3), expect={'read back': 'all acked'},
+                         duration='45s')
+            self.assertEqual(result['as_expected'], complete, result['reasons'])
+            self.assertEqual('does not read the partitions added' in str(result), not complete)
 
 
 class AbsentMember(Case):
@@ -77,6 +101,16 @@ class Outputs(Case):
                                  'outputs': [{'from': 'in', 'to': 'out', 'times': 'at most once'}]})
             self.assertGreater(result['counts']['lost'], 90)
             self.assertTrue(result['as_expected'], result['reasons'])
+
+    def test_records_of_a_producer_are_no_outputs_of_a_copier(self):
+        lossy = copier(guarantee='at most once', processing={'per record': '30ms'})
+        result = run(topics=[{'name': 'in'}, {'name': 'out'}],
+                     clients=[keyed('in', keys=3), keyed('out', keys=3), lossy,
+                              {'consumer': {'assign': 'out', 'config': COMMITTED}}],
+                     faults=[fault(5, 'crash', 'client(copier-1)', 2)],
+                     expect={'outputs': [{'from': 'in', 'to': 'out', 'times': 'at least once'}]})
+        self.assertIn(f"{result['counts']['inputs lost']} of 799 inputs have no output",
+                      str(result['reasons']))
 
 
 if __name__ == '__main__':

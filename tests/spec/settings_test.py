@@ -52,6 +52,13 @@ class Settings(unittest.TestCase):
                    code=BAD_INPUT)
         self.assertIn('linger.ms: a later --vary overrides it', done.stderr)
 
+    def test_an_entry_without_a_name_is_selected_by_its_first_client(self):
+        clients = [{'producer': {'topic': SMALL['topics'][0]['name'], 'count': 2}}] * 2
+        self.scenario.write_text(json.dumps(SMALL | {'clients': clients}))
+        run('run', self.scenario, '--set', 'client:producer-3:linger.ms=50')
+        done = run('run', self.scenario, '--set', 'client:producer-4:linger.ms=50', code=BAD_INPUT)
+        self.assertIn('write client:producer-3:linger.ms', done.stderr)
+
     def test_a_spreadsheet_is_accompanied_by_the_reasons(self):
         self.scenario.write_text(json.dumps(SMALL | {'expect': {'at most': {'acked': 1}}}))
         done = run('compare', self.scenario, '--vary', 'linger.ms=1,2', '--csv', code=1)

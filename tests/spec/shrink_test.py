@@ -218,6 +218,29 @@ def makes_no_fault_more_severe_for_a_limit(folder):
     }
     code, out, err = run("shrink", write(folder, "mild.json", scenario))
     must(code == 0 and json.loads(out)["faults"][0]["latency"].get("by") == "30ms", out + err)
+    scenario["faults"] = [{"at": "5s", "for": "5s", "pause": ["broker(1)", "broker(2)"]}]
+    code, out, err = run("shrink", write(folder, "two.json", scenario))
+    must(code == 0 and json.loads(out)["faults"][0]["pause"] != "brokers", out + err)
+
+
+def keeps_a_cause_that_shares_its_name(folder):
+    """Without the crash the new partition would be unassigned too, until metadata.max.age.ms."""
+    fresh = {"metadata.max.age.ms": 1000}
+    scenario = {
+        "name": "static",
+        "topics": [{"name": "t", "partitions": 2}],
+        "clients": [
+            {"producer": {"topic": "t", "keys": {"uniform": [0, 999]}, "config": fresh}},
+            {"consumer": {"group": "g", "topics": "t", "static": True, "config": fresh}},
+        ],
+        "faults": [
+            {"at": "8s", "for": "5s", "crash": "members(g)"},
+            {"at": "9s", "add partitions": {"topic": "t", "partitions": 3}},
+        ],
+        "phases": [{"chaos": "20s"}, {"heal": "all"}, {"quiesce": "15s"}],
+    }
+    waits = shrunk_report(folder, scenario)["availability"]["without_reads"]
+    must("KIP-814" in str(waits), str(waits))
 
 
 def shrunk_report(folder, scenario):
@@ -372,6 +395,7 @@ def main():
         keeps_a_rate_below_the_default(folder)
         keeps_the_role_that_decides_a_missed_deadline(folder)
         makes_no_fault_more_severe_for_a_limit(folder)
+        keeps_a_cause_that_shares_its_name(folder)
         keeps_the_cause_of_failed_sends(folder)
         keeps_a_run_that_converges(folder)
         keeps_the_reason_of_skips(folder)
