@@ -30,8 +30,8 @@ class FewerPartitions(Case):
 
     def test_that_record_waits_once(self):
         result = run(topics=[{'name': 't', 'partitions': 2}], clients=[keyed(keys=1000)],
-                     faults=[fault(10, 'delete topic', 't'), fault(12, 'create topic', {'name': 't'})],
-                     duration='45s')
+                     faults=[fault(10, 'delete topic', 't'),
+                             fault(12, 'create topic', {'name': 't'})], duration='45s')
         self.assertAlmostEqual(result['counts']['partition-seconds without writes'], 123, delta=2)
 
     def test_the_same_number_of_partitions_leaves_no_such_wait(self):
