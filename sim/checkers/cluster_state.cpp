@@ -125,7 +125,11 @@ struct ClusterState::Folder {
       partition.office = n.leader_epoch;
       partition.office_end = replica.log_end;
     }
-    if (partition.legitimate(replica)) self.take_office(at, partition, replica);
+    // It commits even if the next epoch has begun, so records that it lacks are lost.
+    const bool loses =
+        partition.commits(replica) && n.partition != kMetadataPartition &&
+        (replica.log_end < partition.ghost_end || !partition.agrees(replica, partition.ghost_end));
+    if (loses || partition.legitimate(replica)) self.take_office(at, partition, replica);
   }
   void operator()(const note::BecameFollower& n) const {
     ReplicaState& replica = self.replica(at, n.partition);

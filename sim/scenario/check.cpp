@@ -150,7 +150,9 @@ void check_client(const Client& client, const std::string& path, const Names& na
   const std::string at = fmt::format("{}.{}", path, kind_name(client.kind));
   const std::string problem =
       check_configs(produces ? ConfigKind::kProducer : ConfigKind::kConsumer, client.config);
-  if (!problem.empty()) findings.add_at(config_path(client, at), problem);
+  const std::string assignor = "partition.assignment.strategy";
+  const std::string key = problem.starts_with("config " + assignor + ':') ? '.' + assignor : "";
+  if (!problem.empty()) findings.add_at(config_path(client, at) + key, problem);
   if (produces) {
     check_producer(client, at, names, findings);
   } else if (client.kind == ClientKind::kConsumer) {
