@@ -248,6 +248,7 @@ void Shard::retry_completions(const Scene& scene) {
 }
 
 void Shard::abort_overdue(const Scene& scene, const Deciding& with) {
+  checked_ms_ = with.now_ms;
   for (const std::string& id : open_) abort_if_overdue(scene, id, with);
 }
 

@@ -68,6 +68,8 @@ class Shard {
   [[nodiscard]] const Entry* find(const std::string& id) const;
   // The ids whose transaction is ongoing or decided.
   [[nodiscard]] const std::set<std::string>& open() const { return open_; }
+  // The wall time of the last abort_overdue(), or 0.
+  [[nodiscard]] std::int64_t checked_ms() const { return checked_ms_; }
   // Loaded, no transaction open, no record on its way.
   [[nodiscard]] bool at_rest() const { return !loading_ && open_.empty() && uncommitted_.empty(); }
 
@@ -127,6 +129,7 @@ class Shard {
   Ring<Write> sent_;  // the process has yet to say where they went
   std::map<Offset, Write> uncommitted_;
   Offset timed_out_;  // nobody waits for the writes below
+  std::int64_t checked_ms_ = 0;
   TimerHandle write_timer_, completion_timer_;
 };
 

@@ -17,7 +17,7 @@ void end_wait(Reading& reading, Instant now) {
   const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
   if (!since) return;
   measure_oldest(reading, now);
-  if (now - *since > kStall) reading.stalls.push_back({{*since, now}, {}, reading.idle});
+  if (now - *since > kStall) reading.stalls.push_back({{*since, now}});
 }
 
 void end_unreplicated(Partition& partition, Instant now) {
@@ -54,7 +54,6 @@ void History::begin_wait(PartitionRef ref, Partition& partition, Reading& readin
   reading.backlog.grow(partition.end, now);
   if (!reading.waiting) {
     reading.waiting = now;
-    reading.idle = {};
     reading.overtaken = false;
   }
   if (!std::exchange(partition.listed, true)) waiting_.push_back(ref);
@@ -273,7 +272,7 @@ void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.wanted = reading.awaits_successor = false;
   if (reading.waiting && now - *reading.waiting > kStall)
-    reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now), reading.idle});
+    reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now)});
   reading.waiting.reset();
   reading.backlog.clear();
 }
@@ -369,7 +368,6 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   if (!reading.waiting || reading.overtaken || reading.backlog.empty() ||
       reading.backlog.since() <= *reading.waiting)
     return;
-  reading.idle = reading.idle + (reading.backlog.since() - *reading.waiting);
   reading.waiting = reading.backlog.since();
 }
 

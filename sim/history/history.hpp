@@ -158,12 +158,10 @@ struct Reading {
 
   Offset next;                     // the first record that it may wait for
   std::optional<Instant> waiting;  // since when it could have had that one
-  Duration idle;                   // see Stall
   struct Stall {
     Period period;
     // Set if no record ended it: how long the oldest one had waited by then.
     std::optional<Duration> unread = {};
-    Duration idle = {};  // for how long only markers and aborted records had waited before it
   };
   std::vector<Stall> stalls;
   Backlog backlog;

@@ -173,12 +173,11 @@ class ImpactFinder {
   }
 
   // REQUIRES: there are phases, and they follow each other without a gap.
-  void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open,
-                   Duration idle = {}) const {
+  void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open) const {
     join_throttled(phases);
     join_cut_off(phases);
     join_roots(phases);
-    std::vector<Impact::Reason> reasons = summed_after(idle, phases);
+    std::vector<Impact::Reason> reasons = summed(phases);
     sort_longest_first(reasons);
     wait.stretches.push_back(
         {phases.front().from, phases.back().to, why_of(reasons.front().cause, kind), open});
@@ -203,11 +202,10 @@ class ImpactFinder {
     }
   }
 
-  void add_stall(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open,
-                 Duration idle = {}) const {
+  void add_stall(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open) const {
     const std::optional<Instant> ready = run_.driver().ready_at();
     if (out_.warm_up.ns > 0 && ready && phases.back().to <= *ready + out_.warm_up) return;
-    add_stretch(wait, std::move(phases), kind, open, idle);
+    add_stretch(wait, std::move(phases), kind, open);
   }
 
   // A real producer sends no records while it waits for its producer id or its coordinator.
@@ -405,8 +403,7 @@ class ImpactFinder {
     const history::Reader& reader = run_.history().readers()[id];
     std::vector<history::Reading::Stall> stalls = reading.stalls;
     if (reading.waiting && now_ - *reading.waiting > kStall)
-      stalls.push_back(
-          {{*reading.waiting, now_, true}, reading.backlog.oldest(now_), reading.idle});
+      stalls.push_back({{*reading.waiting, now_, true}, reading.backlog.oldest(now_)});
     if (stalls.empty()) return;
     Impact::Wait wait = wait_in(ref, reader.name, id);
     const auto is_no_wait = [](const Phase& phase) {
@@ -414,7 +411,7 @@ class ImpactFinder {
     };
     Duration unfetched;
     for (const history::Reading::Stall& whole : stalls) {
-      const auto& [period, never_read, idle] = whole;
+      const auto& [period, never_read] = whole;
       std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
       // The consumers of a scenario keep their partitions.
       if (!reader.joins && (never_read || evidence_.clients.empty()))
@@ -423,8 +420,7 @@ class ImpactFinder {
       std::optional<Instant> waited_until;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
         waited_until = stall.back().to;
-        add_stall(wait, stall, PartyKind::kReader, period.open && waited_until == period.to,
-                  stall.front().from == period.from ? idle : Duration{});
+        add_stall(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
       }
       if (reader.joins && (period.open || !evidence_.lab)) waited_until = period.to;
       if (never_read && waited_until)

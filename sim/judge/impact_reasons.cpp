@@ -14,6 +14,11 @@ using Phase = CauseLog::Phase;
 
 bool is_member_gone(Why why) { return why == Why::kMemberDied || why == Why::kMemberStopped; }
 
+// Blame gives these their advice only while it sees that another value would have ended them.
+bool is_behind_transaction(Why why) {
+  return why == Why::kOpenTransaction || why == Why::kPendingOffsets;
+}
+
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
   return a.why == b.why && a.node == b.node && a.peer == b.peer && a.via == b.via &&
@@ -65,18 +70,26 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   // A session runs from the last heartbeat before the crash, and an advised one has room for two.
   if (why == Why::kMemberDied)
     least = std::min(least, timeout - (std::min(timeout, milliseconds(advice.other)) + kStall) / 2);
-  // Coordinators look for transactions that have timed out every ten seconds.
-  const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
   // A crash loop or a new coordinator can cost two sessions, and a slow follower may catch up once
   // before it leaves the ISR. A client may retry once at a leader that does not know of its
   // successor.
   const bool twice = why == Why::kFormerLeader || is_member_gone(why) || why == Why::kMemberHangs ||
                      why == Why::kSlowDisk || why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
-         reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
+         reason.lasted <= timeout * (twice ? 6 : 3) / 2 + kStall;
 }
 
-// Sums the phases of one stretch by their causes. Of each cause the last advice counts.
+// `held`: for how much of its time the cause had this advice.
+bool is_advised(const Impact::Reason& reason, Duration held, Duration wait) {
+  if (is_behind_transaction(reason.cause.why)) return held * 4 > kStall;
+  // A dead member's session runs from its death, but matters only once somebody could take over.
+  const bool applied =
+      held * 2 >= reason.lasted || (is_member_gone(reason.cause.why) && held > kStall * 4);
+  return applied && setting_decides(reason, wait);
+}
+
+}  // namespace
+
 std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   std::vector<Impact::Reason> out;
   std::vector<Duration> hidden;   // `hiding` behind each of them
@@ -107,8 +120,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
         !phase->cause.advice.setting.empty())
       known->cause.advice = phase->cause.advice;
     // A shorter timeout would have ended the transaction before its coordinator failed.
-    if ((phase->cause.why == Why::kOpenTransaction || phase->cause.why == Why::kPendingOffsets) &&
-        known->cause.advice.setting.empty() && !phase->cause.advice.setting.empty()) {
+    if (is_behind_transaction(phase->cause.why) && known->cause.advice.setting.empty() &&
+        !phase->cause.advice.setting.empty()) {
       known->cause.advice = phase->cause.advice;
       applied = {};
     }
@@ -129,32 +142,16 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
-    // A dead member's session runs from its death, but matters only once somebody could take over.
-    const bool applied = advised[i] * 2 >= out[i].lasted ||
-                         (is_member_gone(out[i].cause.why) && advised[i] > kStall * 4);
-    if (is_hidden || !applied || !setting_decides(out[i], phases.back().to - phases.front().from))
+    if (is_hidden || !is_advised(out[i], advised[i], phases.back().to - phases.front().from))
       out[i].cause.advice = {};
   }
   std::reverse(out.begin(), out.end());
   return out;
 }
 
-}  // namespace
-
 bool reads_alike(Cause a, const Cause& b) {
   if (row_of(a.why).sentence.find("{node}") == std::string_view::npos) a.node = b.node;
   return same_cause(a, b);
-}
-
-std::vector<Impact::Reason> summed_after(Duration idle, std::vector<Phase> phases) {
-  const Cause first = phases.front().cause;
-  if (first.why != Why::kOpenTransaction) return summed(phases);
-  phases.front().from = phases.front().from - idle;
-  std::vector<Impact::Reason> reasons = summed(phases);
-  for (Impact::Reason& reason : reasons) {
-    if (same_cause(reason.cause, first)) reason.lasted = reason.lasted - idle;
-  }
-  return reasons;
 }
 
 void join_throttled(std::vector<Phase>& phases) {

@@ -10,9 +10,8 @@ namespace logarium::run {
 
 // Whether the report has the same words for both.
 [[nodiscard]] bool reads_alike(Cause a, const Cause& b);
-// A transaction's timeout also ran in the `idle` time, before any record waited behind it.
-[[nodiscard]] std::vector<Impact::Reason> summed_after(Duration idle,
-                                                       std::vector<CauseLog::Phase> phases);
+// Sums the phases of one stretch by their causes. Of each cause the last advice counts.
+[[nodiscard]] std::vector<Impact::Reason> summed(const std::vector<CauseLog::Phase>& phases);
 // A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
 void join_throttled(std::vector<CauseLog::Phase>& phases);
 // TCP's backoff prolongs a network partition, and one timeout of the leader runs through both.

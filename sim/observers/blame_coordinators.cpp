@@ -32,6 +32,23 @@ bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
   return server != nullptr && server->queued_writes(config.client.client_id) == rpc::Queue::kMuted;
 }
 
+// The coordinator's part of this partition of the transaction log, if its leader runs.
+const txn::Shard* shard_at(const world::World& world, std::optional<NodeIndex> leader,
+                           const checkers::PartitionState* state) {
+  const server::ServerNode* server = leader ? checkers::server_at(world, *leader) : nullptr;
+  const txn::Coordinator* coordinator = server ? server->transactions() : nullptr;
+  if (coordinator == nullptr || !coordinator->shards().contains(state->ref.partition))
+    return nullptr;
+  return &coordinator->shards().at(state->ref.partition);
+}
+
+// The age of the id's ongoing transaction at the coordinator's last check for timeouts.
+std::int64_t checked_age_ms(const txn::Shard* shard, const std::string& id) {
+  const txn::Shard::Entry* entry = shard == nullptr ? nullptr : shard->find(id);
+  if (entry == nullptr || !entry->stored || !entry->stored->started_ms) return 0;
+  return shard->checked_ms() - *entry->stored->started_ms;
+}
+
 // Empty unless the producer refuses its own records, and no other limit would.
 Advice request_limit(const Scene& scene, const history::Writer& writer,
                      const ProducerConfig& config, const replica::Partition* led) {
@@ -182,12 +199,11 @@ std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
                                             const PartitionState* only) const {
   const PartitionState* state = home(txn::kStateTopic, transactional_id);
   const std::optional<NodeIndex> from = state ? leader_of(*state) : std::nullopt;
-  const server::ServerNode* server = from ? checkers::server_at(scene_.world, *from) : nullptr;
-  const txn::Coordinator* coordinator = server ? server->transactions() : nullptr;
-  if (coordinator == nullptr || !coordinator->shards().contains(state->ref.partition)) return {};
-  const auto* entry = coordinator->shards().at(state->ref.partition).find(transactional_id);
+  const txn::Shard* shard = shard_at(scene_.world, from, state);
+  const txn::Shard::Entry* entry = shard == nullptr ? nullptr : shard->find(transactional_id);
   for (const TopicPartition& name : entry ? entry->unmarked : txn::Partitions{}) {
-    const metadata::Topic* topic = server->image()->topic(name.topic);
+    const metadata::Topic* topic =
+        checkers::server_at(scene_.world, *from)->image()->topic(name.topic);
     const auto* partition = topic ? scene_.state.find({topic->id, name.partition}) : nullptr;
     const std::optional<NodeIndex> to = partition ? leader_of(*partition) : std::nullopt;
     if (!to || (only != nullptr && only != partition)) continue;
@@ -473,12 +489,14 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
                     Advice::Scope::kBroker, interval, 1000)
           : shorter("transaction.timeout.ms", Advice::Scope::kClient,
                     producer.transaction_timeout_ms, 2000);
-  // A producer that runs may still end the transaction itself. Advice counts if it held for half of
-  // a wait, so this names the timeout only for a wait that reaches it.
-  const bool overdue = is_unanswered(root) && made != nullptr && made->open() &&
-                       scene_.world.clock(producer.node).monotonic - made->open()->began >
-                           milliseconds(producer.transaction_timeout_ms / 2);
-  if ((gone || overdue) && able && !late) cause.advice = timeout;
+  if (able && !late && due != clues_.due.end() && !due->second.decided) {
+    const bool expired = scene_.world.now() >= due->second.at;
+    const bool outlasts_shorter =
+        timeout.scope == Advice::Scope::kClient &&
+        checked_age_ms(shard_at(scene_.world, from, state), id) > timeout.other;
+    // A producer that runs may still end the transaction itself.
+    if (gone ? expired || outlasts_shorter : expired && is_unanswered(root)) cause.advice = timeout;
+  }
   // No timeout ends a transaction that its coordinator does not know.
   const std::vector<const PartitionState*> added = partitions_of_transaction(id);
   const bool hangs =

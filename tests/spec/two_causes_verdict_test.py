@@ -140,12 +140,12 @@ class AbandonedTransactions(Case):
     """The transaction begins at 10 s and times out at 15 s. Its coordinator looks every 10 s, so
     it has certainly missed a check at 26 s."""
 
-    def abandoned(self, *faults, min_isr=1, timeout=5000):
+    def abandoned(self, *faults, min_isr=1, timeout=5000, seconds=70):
         state = {'name': '__transaction_state', 'assignment': [[3, 2]],
                  'config': {'min.insync.replicas': min_isr}}
         bank = {'topic': 't', 'pause': '1s', 'producer config': {'transaction.timeout.ms': timeout}}
         return run(cluster={'config': {'broker.session.timeout.ms': 40_000}},
-                   topics=[ON_ONE, state], phases=course(70),
+                   topics=[ON_ONE, state], phases=course(seconds),
                    clients=[SOURCE, {'transfers': bank},
                             {'consumer': {'assign': 't', 'config': COMMITTED}}],
                    faults=[fault(10.5, 'crash', 'client(transfers-1)'), *faults])
@@ -166,6 +166,23 @@ class AbandonedTransactions(Case):
     def test_a_shorter_timeout_would_have_come_before_the_coordinator_failed(self):
         result = self.abandoned(fault(45, 'stop', 'broker(2)', 25), min_isr=2, timeout=40_000)
         self.assertIn('transaction.timeout.ms', settings(result))
+
+    def test_a_shorter_timeout_would_have_come_once_the_coordinator_worked_again(self):
+        """It can abort from 57 s on, so at its check at 60 s instead of that at 80 s."""
+        for timeout, seconds in (60_000, 70), (10_000, 50):
+            result = self.abandoned(fault(12, 'stop', 'broker(2)', 45), min_isr=2, timeout=timeout,
+                                    seconds=90)
+            self.assertAlmostEqual(result['counts']['seconds without reads'], seconds, delta=1)
+            self.assertEqual('transaction.timeout.ms' in settings(result), timeout == 60_000)
+
+    def test_a_restart_before_the_check_that_a_shorter_timeout_would_meet(self):
+        """With 10 s the transaction would time out at 20.2 s, and be aborted at 30 s."""
+        for restart, named in (28, False), (35, True):
+            result = self.abandoned(fault(restart, 'restart', 'client(transfers-1)'),
+                                    timeout=60_000)
+            self.assertAlmostEqual(lasted(result, 'reads', 'open transaction'), restart - 10,
+                                   delta=1)
+            self.assertEqual('transaction.timeout.ms' in settings(result), named)
 
     def test_a_follower_that_misses_the_marker_lags(self):
         selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
