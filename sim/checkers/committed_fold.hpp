@@ -31,7 +31,8 @@ class CommittedFold {
     };
     const bool whole = read_log(step.world.files(step.at.node), replica.log(), next_,
                                 replica.high_watermark(), add);
-    return whole ? &content_ : nullptr;
+    // After a loss of data, the high watermark of an old checkpoint may lie inside a batch.
+    return whole && next_ <= replica.high_watermark() ? &content_ : nullptr;
   }
 
  private:
