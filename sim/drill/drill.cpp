@@ -114,8 +114,9 @@ std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
     // those that the fixed topic withstands.
     const auto rank = [&](std::size_t failure, const ClientImpact& impact, std::int64_t more_ms) {
       const bool shows = impact.longest_ms() > 0 && !drill.failures[failure].loses_quorum;
-      const bool fixed = shows && !exposes(drill.failures[failure], drill.layout, risk.fixed);
-      return std::tuple(impact.missing(), shows, fixed, impact.longest_ms() + more_ms);
+      const bool withstood = (shows || impact.missing() > 0) &&
+                             !exposes(drill.failures[failure], drill.layout, risk.fixed);
+      return std::tuple(withstood, impact.missing(), shows, impact.longest_ms() + more_ms);
     };
     for (const Findings::Row& row : findings.rows) {
       if (!exposes(drill.failures[row.failure], drill.layout, drill.layout.topics.at(risk.topic)))
@@ -172,6 +173,7 @@ std::vector<std::string> owners_of(const Trial& trial, const Findings& findings)
 void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measured,
                    Findings::FixTest& test) {
   test.after = impact_on(measured, risk.topic);
+  test.loses_all_replicas = risk.fixed.depends_on(drill.failures[test.failure].without_power);
   // A run that ends with an explained loss has still measured its waits.
   if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0) {
     test.problem = measured.reason;
@@ -406,8 +408,9 @@ bool Findings::FixTest::helps() const {
   if (!problem.empty() || after.lost > before.lost || after.not_stored > 2 * before.not_stored)
     return false;
   // Records with acks=0 that a failure catches on their way are missing with any fix.
-  return after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
-         (before.explained_losses > 0 && after.explained_losses == 0) ||
+  const bool saves = after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
+                     (before.explained_losses > 0 && after.explained_losses == 0);
+  return (saves && !loses_all_replicas) ||
          waits().after_ms + std::max(kNoiseMs, waits().before_ms / 20) < waits().before_ms;
 }
 

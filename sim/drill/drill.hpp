@@ -39,6 +39,8 @@ struct Findings {
     ClientImpact before, after;
     std::string problem;        // why the run with the fixes shows nothing; else empty
     Duration extended_to = {};  // the failure's length in both runs, if its own was too short
+    // Also with the fix. What a partition loses then depends on when its disks last wrote back.
+    bool loses_all_replicas = false;
     // The longest waits or, if those are alike, the kind of wait that got shorter.
     struct Waits {
       std::string_view kind;

@@ -355,7 +355,8 @@ class FailureList {
     if (wants("consumer")) {
       if (has_idle_members(group)) {
         notes_.push_back(fmt::format(
-            "{} has more members than partitions in use, so the one that dies may have had none",
+            "{} has more members than any of its topics has partitions in use, so the one that "
+            "dies may have had none",
             group));
       }
       add({"consumer",

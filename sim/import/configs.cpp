@@ -56,6 +56,14 @@ bool is_simulated(ConfigKind kind, const std::string& name) {
   return !names && scenario::has_config(kind, name);
 }
 
+bool is_accepted(ConfigKind kind, const std::string& name, const std::string& value) {
+  if (!is_number_or_flag(value) && std::ranges::count(kWordConfigs, name) == 0) return false;
+  // Only a consumer's whole config checks its assignors.
+  if (name == "partition.assignment.strategy")
+    return scenario::config_problem(kind, {{name, value}}).empty();
+  return scenario::config_problem(kind, name, value).empty();
+}
+
 }  // namespace
 
 bool is_placeholder(const std::string& value) { return value.find("${") != std::string::npos; }
@@ -75,11 +83,9 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
     if (is_about_security(name)) {
       notes.add(kLeftOut, "all security configs; the scenario has no authentication or encryption");
     } else if (is_simulated(kind, name)) {
-      const bool plain = is_number_or_flag(value) ||
-                         std::count(kWordConfigs.begin(), kWordConfigs.end(), name) > 0;
       if (name == "auto.offset.reset" && lower == "none") {
         notes.add(kLeftOut, "auto.offset.reset=none, since simulated groups start without offsets");
-      } else if (plain && scenario::config_problem(kind, name, value).empty()) {
+      } else if (is_accepted(kind, name, value)) {
         out[name] = value;
       } else if (is_placeholder(value)) {
         notes.add(kLeftOut, kUnresolved, name);

@@ -78,12 +78,21 @@ void forget_broker(BrokerId id, Facts& facts) {
   if (facts.brokers.contains(id) && !facts.brokers.at(id).config) facts.brokers.erase(id);
 }
 
-// Files that were joined have one each.
-std::string without_byte_order_marks(std::string_view text) {
-  constexpr std::string_view kMark = "\n\xef\xbb\xbf";
-  std::string out(text);
-  for (std::size_t at = out.find(kMark); at != std::string::npos; at = out.find(kMark, at))
-    out.erase(at + 1, kMark.size() - 1);
+// Without Markdown's fences and quote marks, and the byte order marks of files that were joined.
+// Every line keeps its number.
+std::string without_markup(std::string_view text) {
+  constexpr std::string_view kMark = "\xef\xbb\xbf";
+  std::string out;
+  while (!text.empty()) {
+    std::string_view line =
+        text.substr(0, std::min(text.find_first_of("\r\n"), text.size() - 1) + 1);
+    text.remove_prefix(line.size());
+    if (line.starts_with(kMark)) line.remove_prefix(kMark.size());
+    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
+    const bool fence =
+        line.starts_with("```") && line.find_first_of("=:") == std::string_view::npos;
+    out += fence ? line.substr(std::min(line.find_first_of("\r\n"), line.size())) : line;
+  }
   return out;
 }
 
@@ -226,7 +235,7 @@ void take_zookeeper(Properties& given, Facts& facts) {
 }
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given = properties_in(server_entries(without_byte_order_marks(text)), facts.notes);
+  Properties given = properties_in(server_entries(without_markup(text)), facts.notes);
   const auto of_servers = [](const auto& config) {
     return scenario::is_of_servers(config.first) &&
            !scenario::has_config(ConfigKind::kProducer, config.first);
@@ -278,7 +287,7 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
 }
 
 Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
-  const Result<Entries> entries = client_entries(text, facts.notes);
+  const Result<Entries> entries = client_entries(without_markup(text), facts.notes);
   if (!entries) return Error{file + ':' + entries.error().message};
   auto [producer, consumer] = in_java_names(entries.value(), file, facts);
   if (!producer && !consumer)

@@ -303,6 +303,19 @@ class Advice(Case):
         self.assertRegex(text, r'set on topic x( \(now 3\))?, topic y')
         self.assertIn('tested (rack b lost): x waits', text)
 
+    def test_a_fix_is_tested_in_a_failure_that_it_withstands_although_another_loses_more(self):
+        topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
+        text = report('rack,broker', cluster={'racks': ['a']}, topics=[topic])
+        self.assertRegex(text, r'rack a lost +\d+ ')
+        self.assertIn('tested (broker 1 lost): t waits', text)
+
+    def test_no_fix_saves_records_when_all_brokers_lose_power(self):
+        for seed in '135':
+            text = report('rack', '--seed', seed, cluster={'racks': ['a']},
+                          topics=[{'name': 't', 'assignment': [[1]]}],
+                          clients=[producer(rate='10/s')])
+            self.assertIn('NO GAIN (rack a lost)', text)
+
     def test_each_setting_is_tested_once(self):
         members = member(count=2, config=KIP_848)
         text = call(['drill'], {'topics': [TWO], 'clients': [KEYED, members]}, '--json').stdout

@@ -3,6 +3,7 @@
 $LOGARIUM."""
 
 import itertools
+import re
 import unittest
 
 import import_test
@@ -76,6 +77,20 @@ class Nodes(unittest.TestCase):
         for offsets, broker, noted in ('', 7, True), (OFFSETS, 7, False), (OFFSETS, 0, True):
             self.imported(CLEAN + offsets + group.format(broker))
             self.assertEqual(f'broker {broker} of g' in self.notes, noted)
+
+    def test_config_files_may_be_quoted_or_fenced(self):
+        server = 'broker.id=7\nmin.insync.replicas=2\n'
+        client = 'spring.kafka:\n  producer:\n    acks: 1\n'
+        clean = self.imported(CLEAN, servers=[server], clients=[client]), self.notes
+        self.assertNotEqual(clean[0], self.imported(CLEAN))
+        for paste in (lambda text: f'```yaml\n{text}```', lambda text: re.sub('(?m)^', '> ', text),
+                      lambda text: re.sub('(?m)^', '>> ', f'```\n{text}```').replace('\n', '\r\n')):
+            found = self.imported(CLEAN, servers=[paste(server)], clients=[paste(client)])
+            self.assertEqual((found, self.notes), clean)
+
+    def test_an_assignor_that_is_not_simulated_conflicts_with_nothing(self):
+        self.imported(CLEAN, clients=['group.id=g\npartition.assignment.strategy=com.acme.Own\n'])
+        self.assertIn('does not accept: partition.assignment.strategy', self.notes)
 
     def test_an_input_is_not_overwritten(self):
         (self.folder / 'in.txt').write_text(CLEAN)
