@@ -225,6 +225,13 @@ Instant Fates::repeatable_from(const Sending& sending, bool alone) const {
   return alone && is_own_copy(attempt) ? std::min(from, ledger_.closed_right_after(attempt)) : from;
 }
 
+// Whether each of these sendings of one identity can be a retry of the one before it.
+bool Fates::is_one_record(std::span<const Sending> sendings) const {
+  return std::ranges::adjacent_find(sendings, [this](const Sending& one, const Sending& next) {
+           return one.attempt == next.attempt || repeatable_from(one, true) > attempt_of(next).sent;
+         }) == sendings.end();
+}
+
 // Those of one identity that failed, and whose timestamp their client did not send again.
 std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendings) const {
   if (sendings.size() == 1) return {};
@@ -244,6 +251,7 @@ std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendi
 void Fates::add_records(std::span<const Sending> sendings) {
   const std::size_t first = records_.size();
   const std::set<Sending> given_up = possibly_given_up(sendings);
+  const bool alone = is_one_record(sendings);
   // A record that is yet to come again with its sequence has no other repetition.
   std::map<Sequence, int> to_come;
   for (const Sending& sending : sendings.subspan(1)) {
@@ -285,7 +293,7 @@ void Fates::add_records(std::span<const Sending> sendings) {
       sequenced[sequence] = index;
     } else if (!attempt.client->kafka_python || !given_up.contains(sending) ||
                !with_new_records_.contains(sending.identity)) {
-      repeatable.emplace(std::pair(client, repeatable_from(sending, sendings.size() == 2)), index);
+      repeatable.emplace(std::pair(client, repeatable_from(sending, alone)), index);
     }
   }
   Fate& fate = fates_.emplace_back(

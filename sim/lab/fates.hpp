@@ -111,6 +111,7 @@ class Fates {
 
   void gather_sent();
   [[nodiscard]] Instant repeatable_from(const Sending& sending, bool alone) const;
+  [[nodiscard]] bool is_one_record(std::span<const Sending> sendings) const;
   [[nodiscard]] std::set<Sending> possibly_given_up(std::span<const Sending> sendings) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();

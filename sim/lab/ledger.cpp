@@ -30,6 +30,14 @@ bool keeps_timestamps(std::string_view software) {
                      [software](std::string_view name) { return software.starts_with(name); });
 }
 
+// After such a refusal, librdkafka reports success without a retry if a later batch succeeds.
+bool may_be_acked_later(const Attempt& attempt) {
+  const std::string& software = attempt.client->software;
+  return attempt.batch.has_producer_id() &&
+         protocol::is_retriable(static_cast<ErrorCode>(attempt.error)) &&
+         (software.starts_with("librdkafka") || software.starts_with("confluent-kafka"));
+}
+
 }  // namespace
 
 Ledger::Line Ledger::open_line(NodeIndex broker) {
@@ -112,16 +120,47 @@ void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry)
       attempt.error = static_cast<std::int16_t>(answer.error_code);
       const bool stored = answer.error_code == ErrorCode::kNone;
       end(attempt, stored ? Attempt::Outcome::kAcked : Attempt::Outcome::kRefused);
-      if (!stored) continue;
-      const Offset base(answer.base_offset);
-      attempt.base = base;
+      if (!stored) {
+        if (may_be_acked_later(attempt))
+          refused_[{attempt.line, attempt.partition}].push_back(attempt.number);
+        continue;
+      }
       if (attempt.partition.topic == kZeroUuid)
         attempt.partition.topic = id_of(name, topic.topic_id);
-      notes_.emplace_back(note::BatchAcked{attempt.partition, base, attempt.batch.record_count,
-                                           attempt.acks, content_as_stored(attempt, base)});
+      acknowledge_earlier(attempt, Offset(answer.base_offset));
+      acked_at(attempt, Offset(answer.base_offset));
     }
   }
   for (const auto& [place, attempt] : open) end(*attempt, Attempt::Outcome::kUnknown);
+}
+
+void Ledger::acked_at(Attempt& attempt, Offset base) {
+  attempt.outcome = Attempt::Outcome::kAcked;
+  attempt.error = 0;
+  attempt.base = base;
+  notes_.emplace_back(note::BatchAcked{attempt.partition, base, attempt.batch.record_count,
+                                       attempt.acks, content_as_stored(attempt, base)});
+}
+
+// The success of a later sequence that was in flight shows that the refused batches are stored.
+void Ledger::acknowledge_earlier(const Attempt& later, Offset base) {
+  auto refused = refused_.extract({later.line, later.partition});
+  if (!refused) return;
+  for (const std::size_t number : refused.mapped()) {
+    Attempt& attempt = attempts_[number];
+    const protocol::Batch& own = attempt.batch;
+    const auto is_of_producer = [&own](const protocol::Batch& other) {
+      return other.producer_id == own.producer_id && other.producer_epoch == own.producer_epoch;
+    };
+    if (attempt.ended < later.sent || !is_of_producer(later.batch)) continue;
+    auto at = written_.lower_bound({later.partition, base, LeaderEpoch(-1)});
+    while (at != written_.begin() && std::get<0>((--at)->first) == later.partition) {
+      const protocol::Batch& stored = at->second;
+      if (!is_of_producer(stored) || stored.base_sequence > own.base_sequence) continue;
+      if (stored.base_sequence == own.base_sequence) acked_at(attempt, stored.base_offset);
+      break;
+    }
+  }
 }
 
 // A leader packs a batch anew where the topic asks for another codec.

@@ -109,6 +109,8 @@ class Ledger {
 
  private:
   void acknowledge(const protocol::ProduceResponse& response, Entry entry);
+  void acked_at(Attempt& attempt, Offset base);
+  void acknowledge_earlier(const Attempt& later, Offset base);
   void end(Attempt& attempt, Attempt::Outcome outcome);
   [[nodiscard]] std::uint64_t content_as_stored(const Attempt& attempt, Offset base) const;
   void deliver(const Client& client, const protocol::FetchResponse& response);
@@ -129,6 +131,8 @@ class Ledger {
   std::vector<NodeIndex> brokers_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
+  // The attempts that the next success on their line may acknowledge, too.
+  std::map<std::pair<Line, PartitionRef>, std::vector<std::size_t>> refused_;
   Reads reads_;
   Fetched fetched_;
   std::map<TransactionRef, NodeIndex> initialised_by_, undecided_;

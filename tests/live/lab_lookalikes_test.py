@@ -139,5 +139,21 @@ def test_a_commit_beyond_the_end_leaves_skipped_in_doubt(offset):
         same('whose end was 2' in verdict['report'], offset == 3)
 
 
+@labs.with_each(0, 2)
+def test_a_retry_after_an_answer_and_a_reset_is_a_copy_however_often_it_failed(refusals):
+    with Lab() as lab:
+        shop = lab.client()
+        batch = shop.batch(records(1))
+        for _ in range(refusals):
+            lab.fault(refusing('NOT_ENOUGH_REPLICAS', count=1))
+            shop.produce(batch, gets=NOT_ENOUGH_REPLICAS)
+        lab.fault({'when': {'high watermark': 'orders-0', 'at least': 1}, 'delay': '100ms',
+                   'reset': {'from': 'client(shop)', 'to': 'brokers'}})
+        shop.produce(batch)
+        same(shop.outcome(lab.leader()), labs.CLOSED)
+        shop.produce(batch)
+        has(lab.judge()['counts'], acked=1, duplicates=1)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -162,5 +162,22 @@ def test_the_wait_of_a_first_record_has_its_cause():
         check([wait['why'] for wait in waits] == ['leader down'], waits)
 
 
+@with_each(True, False)
+def test_a_later_success_acknowledges_a_refused_batch_only_with_idempotence(idempotent):
+    with Lab() as lab:
+        one = producer(lab, enable_idempotence=idempotent, batch_num_messages=1, linger_ms=0,
+                       **({} if idempotent else {'retries': 0}))
+        write(one)
+        lab.fault({'latency': {'api': 'Produce', 'messages': 'response', 'by': '300ms'}})
+        lab.fault(labs.refusing('NOT_ENOUGH_REPLICAS_AFTER_APPEND', count=1, handled=True))
+        errors = []
+        for number in range(3):
+            one.produce('orders', str(number), on_delivery=lambda error, _: errors.append(error))
+        same(one.flush(labs.PATIENCE_S), 0)
+        unknown = sum(error is not None for error in errors)
+        same(unknown, 0 if idempotent else 1)
+        has(lab.judge()['counts'], acked=4 - unknown, unknown=unknown, lost=0, duplicates=0)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
