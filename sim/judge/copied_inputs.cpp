@@ -6,6 +6,7 @@
 
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/observers/read_back.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_history.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -36,6 +37,9 @@ class CopiedInputs {
       if (input.aborted && input.outputs > 0) ++out.aborted;
       if (outputs_removed_ && input.outputs <= 1 && input.attempts > 1) ++out.possibly_doubled;
     }
+    for (const PartitionRef ref : run_.history().partitions_of(out.topic))
+      out.unread += unread_outputs(ref);
+    out.lost -= std::min(out.lost, out.unread);
   }
 
  private:
@@ -93,6 +97,44 @@ class CopiedInputs {
     const auto at = std::ranges::partition_point(
         stored, [offset](const auto& one) { return one.range.next <= offset; });
     return at != stored.end() && at->range.from <= offset && at->keyless;
+  }
+
+  // What the readers got whose clients are all simulated and read committed records.
+  [[nodiscard]] history::Deliveries audited(PartitionRef ref) const {
+    const auto reads_committed = [this](history::ClientId client) {
+      const auto& simulated = run_.driver().roster().client_of;
+      const auto known = simulated.find(NodeIndex(client));
+      return known != simulated.end() &&
+             scenario::reads_committed(run_.plan().model.clients[known->second]);
+    };
+    history::Deliveries all;
+    for (const auto& [id, reading] : run_.history().partitions().at(ref).readings) {
+      const std::vector<history::ClientId>& clients = run_.history().readers()[id].clients;
+      if (std::ranges::all_of(clients, reads_committed)) all.merge(reading.deliveries);
+    }
+    return all;
+  }
+
+  // The group's outputs that are still in the log, and that no such reader got.
+  [[nodiscard]] std::int64_t unread_outputs(PartitionRef ref) const {
+    const history::Deliveries read = audited(ref);
+    const history::Log log = read_back(state_, run_.clients(), ref, {});
+    std::int64_t unread = 0;
+    for (const history::Stored& batch : log.stored) {
+      if (batch.kind == history::Stored::Kind::kAborted || !batch.writer ||
+          std::ranges::count(copiers_, NodeIndex(run_.history().writers()[*batch.writer].client)) ==
+              0)
+        continue;
+      history::Range rest = batch.range;
+      for (rest.from = std::max(rest.from, log.start); rest.from < rest.next;) {
+        const auto [state, end] = read.at(rest);
+        for (Offset at = rest.from; state == history::Deliveries::State::kUndelivered && at < end;
+             at += 1)
+          unread += checkers::compaction_removed(run_.world(), *state_.find(ref), at) ? 0 : 1;
+        rest.from = end;
+      }
+    }
+    return unread;
   }
 
   void add_outputs(const workload::Application& copier, const UidSet& seen) {

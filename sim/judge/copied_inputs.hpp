@@ -10,7 +10,7 @@
 namespace logarium::run {
 
 // Adds the lost, doubled and pending inputs to `out`, which names the group. `outputs` are the
-// records that auditing consumers have read.
+// records that clients have read with read_committed.
 void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers,
                   const workload::UidSet& outputs, Copied& out);
 

@@ -32,28 +32,6 @@ std::optional<UidSet> read_by(const Run& run, const Wanted& wanted) {
   return read;
 }
 
-// The offsets of the topic that all of these consumers are still waiting for.
-template <class Wanted>
-std::int64_t unread_by(const Run& run, const std::string& topic, const Wanted& wanted) {
-  std::int64_t sum = 0;
-  for (const PartitionRef ref : run.history().partitions_of(topic)) {
-    const history::Partition& partition = run.history().partitions().at(ref);
-    std::optional<std::int64_t> least;
-    for (const auto& [id, reading] : partition.readings) {
-      const std::vector<history::ClientId>& clients = run.history().readers()[id].clients;
-      if (clients.empty()) continue;
-      const auto entry = run.driver().roster().client_of.find(NodeIndex(clients.front()));
-      if (entry == run.driver().roster().client_of.end() ||
-          !wanted(run.plan().model.clients[entry->second]))
-        continue;
-      const std::int64_t unread = reading.waiting ? partition.end - reading.next : 0;
-      least = std::min(least.value_or(unread), unread);
-    }
-    sum += least.value_or(0);
-  }
-  return sum;
-}
-
 // A record that was read in a topic and, after that was deleted, in the next one of its name is in
 // both, and in each once.
 void add_repeated(const Run& run, history::ReaderId id, ValuesRead& out) {
@@ -151,16 +129,14 @@ std::vector<Copied> copied_in(const Run& run) {
     const workload::CopyHistory* copies = run.world().application(members.front())->copy_history();
     if (copies == nullptr) continue;
     const auto audits = [&](const scenario::Client& client) {
-      return only_reads(client) && scenario::audits(run.plan().model, client, copies->to);
+      return scenario::audits(run.plan().model, client, copies->to);
     };
-    const auto outputs = read_by(run, audits);
-    if (!outputs) continue;
-    Copied& copied = out.emplace_back(Copied{group, copies->to});
-    count_inputs(run, members, *outputs, copied);
-    copied.unread = unread_by(run, copies->to, audits);
-    const std::int64_t unseen = std::min(copied.lost, copied.unread);
-    copied.lost -= unseen;
-    copied.pending += unseen;
+    if (std::ranges::none_of(run.plan().model.clients, audits)) continue;
+    const auto reads = [](const scenario::Client& client) {
+      return scenario::reads_committed(client) && (only_reads(client) || !client.group.empty());
+    };
+    count_inputs(run, members, read_by(run, reads).value_or(UidSet()),
+                 out.emplace_back(Copied{group, copies->to}));
   }
   return out;
 }

@@ -101,7 +101,7 @@ std::string reader_line(const std::vector<const Records::Consumer*>& rows) {
                                                // from getting them.
               first == rows.end() && sum(&Account::compacted) == 0
                   ? "never processed (committed before processing)"
-                  : "never processed (their consumer died)")
+                  : "never processed (their consumer died or was replaced)")
       .always(sum(&Account::skipped),
               first == rows.end()
                   ? "skipped"
@@ -179,6 +179,7 @@ std::vector<std::string> records_lines(const Outcome& outcome) {
                                   .always(one.doubled, "doubled")
                                   .if_any(one.aborted, "from aborted transactions")
                                   .if_any(one.pending, "pending")
+                                  .if_any(one.unread, "outputs not read")
                                   .text()));
   }
   for (const PipelineResult& one : outcome.pipelines) {

@@ -354,7 +354,8 @@ void add_unread_by_own_assignment(const Model& model, std::vector<std::string>& 
     }
     const auto reset = client.config.find("auto.offset.reset");
     if (client.assign.empty() || client.from != ReadFrom::kEarliest ||
-        reset == client.config.end() || reset->second.text != "latest")
+        client.part == ClientPart::kMirror || reset == client.config.end() ||
+        reset->second.text != "latest")
       continue;
     out.push_back(name +
                   " starts \"from\": \"earliest\"; auto.offset.reset=latest applies only when its "

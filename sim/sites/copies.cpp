@@ -9,6 +9,26 @@
 #include "sim/sites/agenda.hpp"
 
 namespace logarium::sites {
+namespace {
+
+// A mirror that copies again passes over what compaction has removed meanwhile. The last copy of
+// such a record is that of the next record of its key.
+std::vector<Offset> with_successors(const MirroredPartition& partition,
+                                    std::vector<Offset> last_copy) {
+  if (partition.compacted_below <= Offset(0)) return last_copy;
+  std::map<std::uint64_t, Offset> later;  // by key
+  for (std::size_t i = last_copy.size(); i-- > 0;) {
+    const MirroredPartition::Original& one = partition.originals[i];
+    if (!one.key) continue;
+    const auto [next, is_newest] = later.try_emplace(*one.key);
+    if (!is_newest && one.removed && one.offset < partition.compacted_below)
+      last_copy[i] = next->second;
+    next->second = last_copy[i];
+  }
+  return last_copy;
+}
+
+}  // namespace
 
 std::vector<Duration> arrivals_of(const MirroredPartition& partition) {
   std::vector<Duration> out(partition.originals.size(), kForever);
@@ -49,7 +69,7 @@ void Copies::add(const Partition& partition, std::optional<Duration> caught_up) 
   }
   if (caught_up) check_gap(partition, next, last_copy.size(), *caught_up);
   never += std::ranges::count(arrivals_of(partition), kForever);
-  check_translations(partition, last_copy);
+  check_translations(partition, with_successors(partition, std::move(last_copy)));
 }
 
 void Copies::count(const Partition& partition, const Partition::Copy& copy, bool again) {

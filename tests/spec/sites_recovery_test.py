@@ -156,6 +156,18 @@ class Verdict(Case):
             scenario["sites"][0]["expect"] = {bound: {"acked": limit}}
             self.assertEqual(self.result(scenario, code=code)["as_expected"], code == 0)
 
+    def test_a_mirror_that_copies_a_compacted_log_again_skips_no_value(self):
+        compact = {"cleanup.policy": "compact", "segment.ms": 500,
+                   "min.cleanable.dirty.ratio": 0.01}
+        keyed = {"topic": "orders", "rate": "20/s", "records": 200, "keys": {"uniform": [0, 99]}}
+        east = {"cluster": {"controllers": 1, "config": {"log.cleaner.backoff.ms": 300}},
+                "topics": [{"name": "orders", "config": compact}],
+                "clients": [{"producer": keyed}, {"consumer": {"group": "g", "topics": "orders"}}],
+                "faults": [{"at": "9s", "leave": "members(g)"}]}
+        scenario = two_sites([{"at": "12s", "for": "1s", "crash": "mirror(east-to-west)"}], east,
+                             config={"offset.lag.max": 0})
+        self.assertGreater(self.result(scenario)["counts"]["mirrored twice"], 0)
+
     def test_compare_shows_a_loss_that_nothing_explains(self):
         broken = json.loads((LIBRARY / "rules/truncate-to-high-watermark.json").read_text())
         page = compared(broken=broken, correct={**broken, "rules": {}})

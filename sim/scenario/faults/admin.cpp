@@ -155,16 +155,6 @@ void ResetOffsets::validate(const Validation& check) const {
   };
   if (std::ranges::any_of(check.model.clients, copies))
     check.refuse("group", "it has a copier, whose outputs cannot be judged after a reset");
-  const auto outputs = [this](const Client& client) {
-    return client.kind == ClientKind::kCopier && client.topic == topic_name();
-  };
-  const auto is_auditor = [&](const Client& client) {
-    return client.group == group && audits(check.model, client, topic_name());
-  };
-  if ((by || end == workload::LogEnd::kLatest) &&
-      std::ranges::any_of(check.model.clients, outputs) &&
-      std::ranges::any_of(check.model.clients, is_auditor))
-    check.refuse("", "it could skip a copier's outputs, whose inputs would then count as lost");
 }
 
 bool ResetOffsets::apply(Injection& in) const {
