@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <tuple>
+#include <unordered_map>
 
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/observers/read_back.hpp"
@@ -14,7 +16,30 @@
 namespace logarium::run {
 namespace {
 
-using workload::UidSet;
+// For each record of a topic, in how many batches clients have read it with read_committed.
+using Copies = std::unordered_map<workload::Uid, std::int32_t>;
+
+Copies copies_read(const Run& run, const std::string& topic) {
+  std::vector<std::tuple<workload::Uid, PartitionRef, Offset, Offset>> read;  // with the batch
+  for (const auto& [node, index] : run.driver().roster().client_of) {
+    if (!scenario::reads_committed(run.plan().model.clients[index])) continue;
+    const workload::History& own = *run.world().application(node)->history();
+    for (const workload::PollOp& poll : own.polls()) {
+      const PartitionRef ref = own.partitions()[poll.partition];
+      if (run.suite().state().find(ref)->promise.name != topic) continue;
+      for (std::uint32_t i = 0; i < poll.records; ++i)
+        read.emplace_back(own.uids()[poll.first_uid + i], ref, poll.from, poll.next);
+    }
+  }
+  std::ranges::sort(read);
+  Copies copies;
+  for (std::size_t i = 0; i < read.size(); ++i) {
+    const auto& [uid, ref, from, next] = read[i];
+    const auto& [last_uid, last_ref, last_from, last_next] = read[i == 0 ? 0 : i - 1];
+    if (i == 0 || uid != last_uid || ref != last_ref || from >= last_next) ++copies[uid];
+  }
+  return copies;
+}
 
 // The inputs of one group of copiers, each with the number of its outputs.
 class CopiedInputs {
@@ -25,7 +50,8 @@ class CopiedInputs {
         state_(run.suite().state()),
         group_(state_.groups().find(group_ref(group))) {}
 
-  void count(const UidSet& outputs, Copied& out) {
+  void count(Copied& out) {
+    const Copies outputs = copies_read(run_, out.topic);
     for (const NodeIndex node : copiers_) add_outputs(*run_.world().application(node), outputs);
     for (const NodeIndex node : copiers_) add_given(node);
     add_not_given(run_.world().application(copiers_.front())->copy_history()->from, out);
@@ -137,7 +163,7 @@ class CopiedInputs {
     return unread;
   }
 
-  void add_outputs(const workload::Application& copier, const UidSet& seen) {
+  void add_outputs(const workload::Application& copier, const Copies& seen) {
     const workload::History& own = *copier.history();
     const workload::TransactionHistory* transactions = copier.transaction_history();
     for (const workload::SendOp& send : own.sends()) {
@@ -146,8 +172,8 @@ class CopiedInputs {
       input.copied |= op != nullptr
                           ? op->learned == note::TransactionOutcome::kCommitted
                           : send.error == 0 && send.partition != workload::SendOp::kNoPartition;
-      if (seen.contains(send.uid)) {
-        ++input.outputs;
+      if (const auto copies = seen.find(send.uid); copies != seen.end()) {
+        input.outputs += copies->second;
         ++input.attempts;
       } else if (send.outcome == workload::SendOutcome::kAcked && send.offset) {
         const checkers::PartitionState& partition = *state_.find(own.partitions()[send.partition]);
@@ -285,9 +311,8 @@ class CopiedInputs {
 
 }  // namespace
 
-void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers, const UidSet& outputs,
-                  Copied& out) {
-  CopiedInputs(run, out.group, copiers).count(outputs, out);
+void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers, Copied& out) {
+  CopiedInputs(run, out.group, copiers).count(out);
 }
 
 }  // namespace logarium::run

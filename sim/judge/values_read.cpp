@@ -132,11 +132,7 @@ std::vector<Copied> copied_in(const Run& run) {
       return scenario::audits(run.plan().model, client, copies->to);
     };
     if (std::ranges::none_of(run.plan().model.clients, audits)) continue;
-    const auto reads = [](const scenario::Client& client) {
-      return scenario::reads_committed(client) && (only_reads(client) || !client.group.empty());
-    };
-    count_inputs(run, members, read_by(run, reads).value_or(UidSet()),
-                 out.emplace_back(Copied{group, copies->to}));
+    count_inputs(run, members, out.emplace_back(Copied{group, copies->to}));
   }
   return out;
 }

@@ -49,6 +49,18 @@ std::int64_t checked_age_ms(const txn::Shard* shard, const std::string& id) {
   return shard->checked_ms() - *entry->stored->started_ms;
 }
 
+// What would have ended an abandoned transaction by now. `overdue`: since its timeout; negative
+// before that.
+Advice sooner_abort(std::int64_t timeout_ms, std::int64_t interval_ms, std::int64_t checked_age_ms,
+                    Duration overdue) {
+  const Advice timeout =
+      shorter("transaction.timeout.ms", Advice::Scope::kClient, timeout_ms, 2000);
+  if (checked_age_ms > timeout.other) return timeout;
+  if (overdue <= history::kStall * 2) return overdue.ns < 0 ? Advice{} : timeout;
+  return shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
+                 Advice::Scope::kBroker, interval_ms, 1000);
+}
+
 // Empty unless the producer refuses its own records, and no other limit would.
 Advice request_limit(const Scene& scene, const history::Writer& writer,
                      const ProducerConfig& config, const replica::Partition* led) {
@@ -463,7 +475,8 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;
   const bool gone = !runs(producer.node) || !same;
   const Cause root = gone ? Cause{} : of_producer(producer.node, nullptr);
-  if (!is_vague(root) && root.via) return in_step(root, Cause::Step::kTransaction);
+  const bool has_root = !is_vague(root) && root.via;
+  if (has_root && !is_unanswered(root)) return in_step(root, Cause::Step::kTransaction);
   const workload::Application* application = scene_.world.application(producer.node);
   const auto* made = application == nullptr ? nullptr : application->transaction_history();
   const std::string id = made == nullptr ? "" : made->transactional_id();
@@ -483,20 +496,14 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   // While it cannot abort, a shorter timeout would not help.
   const auto from = state ? leader_of(*state) : std::nullopt, to = leader_of(partition);
   const bool able = !stuck && !(from && to && from != to && silent(*from, *to));
-  const Advice timeout =
-      interval >= 3 * producer.transaction_timeout_ms
-          ? shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
-                    Advice::Scope::kBroker, interval, 1000)
-          : shorter("transaction.timeout.ms", Advice::Scope::kClient,
-                    producer.transaction_timeout_ms, 2000);
   if (able && !late && due != clues_.due.end() && !due->second.decided) {
-    const bool expired = scene_.world.now() >= due->second.at;
-    const bool outlasts_shorter =
-        timeout.scope == Advice::Scope::kClient &&
-        checked_age_ms(shard_at(scene_.world, from, state), id) > timeout.other;
+    const Duration overdue = scene_.world.now() - due->second.at;
     // A producer that runs may still end the transaction itself.
-    if (gone ? expired || outlasts_shorter : expired && is_unanswered(root)) cause.advice = timeout;
+    if (gone || root.why == Why::kPartitioned || (is_unanswered(root) && overdue.ns >= 0))
+      cause.advice = sooner_abort(producer.transaction_timeout_ms, interval,
+                                  checked_age_ms(shard_at(scene_.world, from, state), id), overdue);
   }
+  if (has_root && cause.advice.setting.empty()) return in_step(root, Cause::Step::kTransaction);
   // No timeout ends a transaction that its coordinator does not know.
   const std::vector<const PartitionState*> added = partitions_of_transaction(id);
   const bool hangs =

@@ -73,8 +73,10 @@ void check_copier(const Model& model, const Client& client, const std::string& a
   if (client.topics.size() != 1) return findings.add_at(at + ".from", "a copier reads one topic");
   names.topic(client.topics.front(), at + ".from", findings);
   if (copies_in_circle(model, client)) {
-    findings.add_at(at + ".to",
-                    "the output topic is also the input topic, so records would be copied forever");
+    findings.add_at(
+        at + ".to",
+        "the output topic is also the input topic, or other copiers lead back to that, so records "
+        "would be copied forever");
   }
   for (const std::string_view key : {"aborts", "rewind", "restart after"}) {
     const std::string here = fmt::format("{}.{}", at, key);

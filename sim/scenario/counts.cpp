@@ -84,7 +84,7 @@ constexpr Count kOwnCounts[] = {
     {"committed transfers", "committed transfer", "committed transfers", kTransferred},
     {"aborted transfers", "aborted transfer", "aborted transfers", kTransferred},
     {"inputs lost", "input lost", "inputs lost", kOfCopies | kFalls},
-    {"inputs doubled", "input duplicated", "inputs duplicated", kOfCopies},
+    {"inputs doubled", "input doubled", "inputs doubled", kOfCopies},
     {"inputs pending", "input pending", "inputs pending", kOfCopies | kFalls},
     {"seconds without commits", "second without commits", "seconds without commits",
      kTransactional | Count::kAfterTransactionWaits, Count::kSeconds},

@@ -68,7 +68,11 @@ void Copies::add(const Partition& partition, std::optional<Duration> caught_up) 
     count(partition, copy, std::exchange(last_copy[*copy.original], copy.offset) >= Offset(0));
   }
   if (caught_up) check_gap(partition, next, last_copy.size(), *caught_up);
-  never += std::ranges::count(arrivals_of(partition), kForever);
+  const std::vector<Duration> arrivals = arrivals_of(partition);
+  for (std::size_t i = 0; i < arrivals.size(); ++i) {
+    const Partition::Original& one = partition.originals[i];
+    never += arrivals[i] == kForever && !(one.aborted && one.removed) ? 1 : 0;
+  }
   check_translations(partition, with_successors(partition, std::move(last_copy)));
 }
 

@@ -36,6 +36,16 @@ class Outputs(Case):
         result = pipeline(copier(), reader(), reader(name='other', **{'from': 'latest'}))
         self.assertTrue(result['as_expected'])
 
+    def test_an_output_that_is_stored_twice_doubles_its_input_and_a_second_reader_does_not(self):
+        careless = copier(guarantee='at least once',
+                          **{'producer config': {'enable.idempotence': False}})
+        drop = fault(12, 'filter', {'from': 'client(copier-1)', 'api': 'Produce',
+                                    'messages': 'response', 'count': 1})
+        for faults in [], [drop]:
+            counts = pipeline(careless, reader(), reader(group='h'), faults=faults)['counts']
+            self.assertEqual(counts['stored twice'] > 0, bool(faults))
+            self.assertEqual(counts['inputs doubled'], counts['stored twice'])
+
     def test_those_that_nobody_reads_committed_leave_the_limit_undecided(self):
         skip = {'group': 'g', 'topic': 'out', 'to': 'latest'}
         elsewhere = {'target': 'members(g)', 'topics': ['last']}
