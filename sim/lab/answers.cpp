@@ -254,7 +254,7 @@ std::string records_json(const Lab& lab, const std::string& topic) {
   std::set<std::uint64_t> listed;
   for (const Attempt& attempt : lab.ledger().attempts()) {
     if (*attempt.topic != topic) continue;
-    Fates::each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
+    fates.each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
       const Fate* fate = fates.find(identity);
       if (fate->last != &attempt || fate->stored >= fate->sent() || !listed.insert(identity).second)
         return;

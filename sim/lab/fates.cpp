@@ -111,6 +111,11 @@ bool is_final(const Attempt& attempt) {
          !protocol::is_retriable(error) && !renumbers && !splits;
 }
 
+bool has_failed(const Attempt& attempt) {
+  return attempt.outcome == Attempt::Outcome::kRefused ||
+         attempt.outcome == Attempt::Outcome::kUnknown;
+}
+
 // Each such attempt has put a copy of its own into the log.
 bool is_own_copy(const Attempt& attempt) {
   return attempt.outcome == Attempt::Outcome::kAcked && !attempt.batch.has_producer_id();
@@ -204,10 +209,10 @@ Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string>
 }
 
 void Fates::each_sent(const Attempt& attempt,
-                      const std::function<void(const RecordView&, std::uint64_t)>& take) {
+                      const std::function<void(const RecordView&, std::uint64_t)>& take) const {
   each_record(attempt.batch, *attempt.topic, attempt.partition.partition,
               [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
-                take(record, attempt.restamped ? plain : stamped);
+                take(record, find(stamped) ? stamped : plain);
               });
 }
 
@@ -232,6 +237,24 @@ bool Fates::is_one_record(std::span<const Sending> sendings) const {
          }) == sendings.end();
 }
 
+// Whether these sendings of equal content are several records whose clients all keep a timestamp
+// when they retry. kafka-python is known to; others show it by such a retry.
+bool Fates::differ_by_timestamp(std::span<const Sending> sendings) const {
+  if (sendings.front().identity == sendings.front().stamped ||
+      with_lost_copy_.contains(sendings.front().identity) || is_one_record(sendings))
+    return false;
+  std::map<NodeIndex, bool> keeps;
+  std::map<std::pair<NodeIndex, std::uint64_t>, Instant> failed;  // first, by client and timestamp
+  for (const Sending& sending : sendings) {
+    const Attempt& attempt = attempt_of(sending);
+    const std::pair key(attempt.client->node, sending.stamped);
+    keeps[key.first] |=
+        attempt.client->kafka_python || (failed.contains(key) && failed.at(key) <= attempt.sent);
+    if (has_failed(attempt)) failed.try_emplace(key, attempt.ended);
+  }
+  return std::ranges::all_of(keeps, [](const auto& one) { return one.second; });
+}
+
 // Those of one identity that failed, and whose timestamp their client did not send again.
 std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendings) const {
   if (sendings.size() == 1) return {};
@@ -240,9 +263,7 @@ std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendi
   for (auto one = sendings.rbegin(); one != sendings.rend(); ++one) {
     const Attempt& attempt = attempt_of(*one);
     const auto last = last_attempts.try_emplace({attempt.client->node, one->stamped}, one->attempt);
-    const bool failed = attempt.outcome == Attempt::Outcome::kRefused ||
-                        attempt.outcome == Attempt::Outcome::kUnknown;
-    if (failed && last.first->second == one->attempt) out.insert(*one);
+    if (has_failed(attempt) && last.first->second == one->attempt) out.insert(*one);
   }
   return out;
 }
@@ -296,8 +317,10 @@ void Fates::add_records(std::span<const Sending> sendings) {
       repeatable.emplace(std::pair(client, repeatable_from(sending, alone)), index);
     }
   }
-  Fate& fate = fates_.emplace_back(
-      Fate{.identity = sendings.front().identity, .last = &attempt_of(sendings.back())});
+  Fate& fate =
+      fates_.emplace_back(Fate{.identity = sendings.front().identity,
+                               .by_content = sendings.front().identity != sendings.front().stamped,
+                               .last = &attempt_of(sendings.back())});
   for (std::size_t i = first; i < records_.size(); ++i)
     count_outcome(attempt_of(records_[i].last), fate);
   for (const Sending& sending : sendings) fate.copies += is_own_copy(attempt_of(sending)) ? 1 : 0;
@@ -316,13 +339,23 @@ void Fates::gather_sent() {
                                  hash_of_content(topic, record), stamped});
                 });
   }
+  const auto each_identity = [&all](const auto& take) {
+    for (auto from = all.begin(); from != all.end();) {
+      const auto differs = [from](const Sending& one) { return one.identity != from->identity; };
+      const auto to = std::find_if(from, all.end(), differs);
+      take(std::span(from, to));
+      from = to;
+    }
+  };
   std::sort(all.begin(), all.end());
-  for (auto from = all.begin(); from != all.end();) {
-    const auto differs = [from](const Sending& one) { return one.identity != from->identity; };
-    const auto to = std::find_if(from, all.end(), differs);
-    add_records({from, to});
-    from = to;
-  }
+  bool split = false;
+  each_identity([&](std::span<Sending> sendings) {
+    if (!differ_by_timestamp(sendings)) return;
+    split = true;
+    for (Sending& sending : sendings) sending.identity = sending.stamped;
+  });
+  if (split) std::sort(all.begin(), all.end());
+  each_identity([this](std::span<Sending> sendings) { add_records(sendings); });
 }
 
 // A retry shows that two connections belong to one producer. Each is linked to an older one.

@@ -46,13 +46,14 @@ struct StoredRecord {
 // Of the records that look alike; mostly there is one.
 struct Fate {
   std::uint64_t identity = 0;
+  bool by_content = false;  // the identity leaves the timestamp out
   std::int32_t acked = 0, unknown = 0, failed = 0, unanswered = 0;
   std::int32_t stored = 0;
   std::int32_t copies = 0;  // acknowledged attempts without a producer id
   const Attempt* last = nullptr;
 
   // A copy too many may be a new record with the same content.
-  [[nodiscard]] bool doubtful() const { return last->restamped && sent() > 1; }
+  [[nodiscard]] bool doubtful() const { return by_content && sent() > 1; }
   [[nodiscard]] std::int32_t sent() const { return acked + unknown + failed + unanswered; }
   // "acked", "unknown", "failed" or "acks=0".
   [[nodiscard]] const char* outcome() const;
@@ -75,9 +76,8 @@ class Fates {
   // Committed records, by partition and offset.
   void each_stored(const std::function<void(const StoredRecord&)>& take) const;
   // The records of an attempt, with their identities.
-  static void each_sent(
-      const Attempt& attempt,
-      const std::function<void(const protocol::RecordView&, std::uint64_t)>& take);
+  void each_sent(const Attempt& attempt,
+                 const std::function<void(const protocol::RecordView&, std::uint64_t)>& take) const;
 
   struct Duplicates {
     std::vector<run::Evidence::Duplicate> copies;
@@ -112,6 +112,7 @@ class Fates {
   void gather_sent();
   [[nodiscard]] Instant repeatable_from(const Sending& sending, bool alone) const;
   [[nodiscard]] bool is_one_record(std::span<const Sending> sendings) const;
+  [[nodiscard]] bool differ_by_timestamp(std::span<const Sending> sendings) const;
   [[nodiscard]] std::set<Sending> possibly_given_up(std::span<const Sending> sendings) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();

@@ -122,7 +122,7 @@ void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry)
       end(attempt, stored ? Attempt::Outcome::kAcked : Attempt::Outcome::kRefused);
       if (!stored) {
         if (may_be_acked_later(attempt))
-          refused_[{attempt.line, attempt.partition}].push_back(attempt.number);
+          refused_[{attempt.batch.producer_id, attempt.partition}].push_back(attempt.number);
         continue;
       }
       if (attempt.partition.topic == kZeroUuid)
@@ -142,25 +142,34 @@ void Ledger::acked_at(Attempt& attempt, Offset base) {
                                        attempt.acks, content_as_stored(attempt, base)});
 }
 
-// The success of a later sequence that was in flight shows that the refused batches are stored.
+// The success of a later sequence shows that the refused batches before it are stored.
 void Ledger::acknowledge_earlier(const Attempt& later, Offset base) {
-  auto refused = refused_.extract({later.line, later.partition});
-  if (!refused) return;
-  for (const std::size_t number : refused.mapped()) {
-    Attempt& attempt = attempts_[number];
-    const protocol::Batch& own = attempt.batch;
-    const auto is_of_producer = [&own](const protocol::Batch& other) {
-      return other.producer_id == own.producer_id && other.producer_epoch == own.producer_epoch;
-    };
-    if (attempt.ended < later.sent || !is_of_producer(later.batch)) continue;
-    auto at = written_.lower_bound({later.partition, base, LeaderEpoch(-1)});
-    while (at != written_.begin() && std::get<0>((--at)->first) == later.partition) {
-      const protocol::Batch& stored = at->second;
-      if (!is_of_producer(stored) || stored.base_sequence > own.base_sequence) continue;
-      if (stored.base_sequence == own.base_sequence) acked_at(attempt, stored.base_offset);
-      break;
-    }
+  const auto refused = refused_.find({later.batch.producer_id, later.partition});
+  if (refused == refused_.end()) return;
+  std::erase_if(refused->second, [&](std::size_t number) {
+    const protocol::Batch& own = attempts_[number].batch;
+    if (own.producer_epoch != later.batch.producer_epoch) return true;
+    if (own.base_sequence >= later.batch.base_sequence)
+      return own.base_sequence == later.batch.base_sequence;
+    if (const std::optional<Offset> at = written_before(later.partition, base, own))
+      acked_at(attempts_[number], *at);
+    return true;
+  });
+}
+
+// Where a leader last wrote this batch of an idempotent producer, below `end`.
+std::optional<Offset> Ledger::written_before(PartitionRef ref, Offset end,
+                                             const protocol::Batch& batch) const {
+  auto at = written_.lower_bound({ref, end, LeaderEpoch(-1)});
+  while (at != written_.begin() && std::get<0>((--at)->first) == ref) {
+    const protocol::Batch& one = at->second;
+    if (one.producer_id != batch.producer_id || one.producer_epoch != batch.producer_epoch ||
+        one.base_sequence > batch.base_sequence)
+      continue;
+    if (one.base_sequence == batch.base_sequence) return one.base_offset;
+    break;
   }
+  return std::nullopt;
 }
 
 // A leader packs a batch anew where the topic asks for another codec.

@@ -111,6 +111,8 @@ class Ledger {
   void acknowledge(const protocol::ProduceResponse& response, Entry entry);
   void acked_at(Attempt& attempt, Offset base);
   void acknowledge_earlier(const Attempt& later, Offset base);
+  [[nodiscard]] std::optional<Offset> written_before(PartitionRef ref, Offset end,
+                                                     const protocol::Batch& batch) const;
   void end(Attempt& attempt, Attempt::Outcome outcome);
   [[nodiscard]] std::uint64_t content_as_stored(const Attempt& attempt, Offset base) const;
   void deliver(const Client& client, const protocol::FetchResponse& response);
@@ -131,8 +133,8 @@ class Ledger {
   std::vector<NodeIndex> brokers_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
-  // The attempts that the next success on their line may acknowledge, too.
-  std::map<std::pair<Line, PartitionRef>, std::vector<std::size_t>> refused_;
+  // The attempts that a later success of their producer may acknowledge, too.
+  std::map<std::pair<ProducerId, PartitionRef>, std::vector<std::size_t>> refused_;
   Reads reads_;
   Fetched fetched_;
   std::map<TransactionRef, NodeIndex> initialised_by_, undecided_;

@@ -67,8 +67,8 @@ def test_a_lost_reply_makes_no_retry_of_other_equal_records(idempotent):
         for batch in batches[1:]:
             shop.produce(batch)
         counts = lab.judge()['counts']
-        has(counts, acked=4, unknown=0, stored_twice=0, reordered=0,
-            possibly_stored_twice=0 if idempotent else 1)
+        has(counts, acked=4, unknown=0, stored_twice=0 if idempotent else 1, reordered=0,
+            possibly_stored_twice=0)
 
 
 def test_a_retry_after_several_unread_answers_is_a_duplicate():
@@ -153,6 +153,21 @@ def test_a_retry_after_an_answer_and_a_reset_is_a_copy_however_often_it_failed(r
         same(shop.outcome(lab.leader()), labs.CLOSED)
         shop.produce(batch)
         has(lab.judge()['counts'], acked=1, duplicates=1)
+
+
+@labs.with_each(True, False)
+def test_equal_records_that_are_retried_with_their_timestamps_are_told_apart(stored):
+    """The log is 1 2 3 3 2 1, or 3 2 1."""
+    with Lab() as lab:
+        shop = lab.client()
+        ticks = [shop.batch(TICK) for _ in range(3)]
+        lab.fault(refusing('REQUEST_TIMED_OUT', count=3, handled=stored))
+        brokers = [shop.write(tick) for tick in ticks]
+        same([shop.outcome(broker) for broker in brokers], [labs.TIMED_OUT] * 3)
+        for tick in reversed(ticks):
+            shop.produce(tick)
+        has(lab.judge()['counts'], acked=3, unknown=0, failed=0, possibly_stored_twice=0,
+            duplicates=3 if stored else 0, reordered=0 if stored else 2)
 
 
 if __name__ == '__main__':
