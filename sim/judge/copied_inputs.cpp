@@ -125,8 +125,9 @@ class CopiedInputs {
     return at != stored.end() && at->range.from <= offset && at->keyless;
   }
 
-  // What the readers got whose clients are all simulated and read committed records.
-  [[nodiscard]] history::Deliveries audited(PartitionRef ref) const {
+  // What the readers got whose clients are all simulated and read committed records, and how far
+  // they have come.
+  [[nodiscard]] std::pair<history::Deliveries, Offset> audited(PartitionRef ref) const {
     const auto reads_committed = [this](history::ClientId client) {
       const auto& simulated = run_.driver().roster().client_of;
       const auto known = simulated.find(NodeIndex(client));
@@ -134,29 +135,29 @@ class CopiedInputs {
              scenario::reads_committed(run_.plan().model.clients[known->second]);
     };
     history::Deliveries all;
+    Offset reached(0);
     for (const auto& [id, reading] : run_.history().partitions().at(ref).readings) {
-      const std::vector<history::ClientId>& clients = run_.history().readers()[id].clients;
-      if (std::ranges::all_of(clients, reads_committed)) all.merge(reading.deliveries);
+      if (!std::ranges::all_of(run_.history().readers()[id].clients, reads_committed)) continue;
+      all.merge(reading.deliveries);
+      reached = std::max(reached, reading.reached);
     }
-    return all;
+    return {std::move(all), reached};
   }
 
-  // The group's outputs that are still in the log, and that no such reader got.
+  // The group's outputs that no such reader got, and that may still be in the log.
   [[nodiscard]] std::int64_t unread_outputs(PartitionRef ref) const {
-    const history::Deliveries read = audited(ref);
+    const auto [read, reached] = audited(ref);
     const history::Log log = read_back(state_, run_.clients(), ref, {});
+    const Offset removed_below = std::max(log.start, std::min(log.compacted_below, reached));
     std::int64_t unread = 0;
     for (const history::Stored& batch : log.stored) {
-      if (batch.kind == history::Stored::Kind::kAborted || !batch.writer ||
-          std::ranges::count(copiers_, NodeIndex(run_.history().writers()[*batch.writer].client)) ==
-              0)
-        continue;
+      if (batch.kind == history::Stored::Kind::kAborted || !batch.writer) continue;
+      const NodeIndex writer(run_.history().writers()[*batch.writer].client);
+      if (std::ranges::count(copiers_, writer) == 0) continue;
       history::Range rest = batch.range;
-      for (rest.from = std::max(rest.from, log.start); rest.from < rest.next;) {
+      for (rest.from = std::max(rest.from, removed_below); rest.from < rest.next;) {
         const auto [state, end] = read.at(rest);
-        for (Offset at = rest.from; state == history::Deliveries::State::kUndelivered && at < end;
-             at += 1)
-          unread += checkers::compaction_removed(run_.world(), *state_.find(ref), at) ? 0 : 1;
+        if (state == history::Deliveries::State::kUndelivered) unread += end - rest.from;
         rest.from = end;
       }
     }

@@ -97,6 +97,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   Duration hiding;  // how long the causes after the present one lasted that end at their own time
   Duration timed_out;  // the part of that which request.timeout.ms ends, so it does not hide that
   Duration sessions;  // the part that dead members' sessions take, which a new coordinator restarts
+  Duration of_producer;  // the part that a transaction's producer waits, which an abort cuts short
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
     const bool of_request = phase->cause.advice.setting == "request.timeout.ms";
     auto known = std::find_if(out.begin(), out.end(),
@@ -106,7 +107,10 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known->cause = phase->cause;
       const bool restarts =
           phase->cause.step == Cause::Step::kJoin && is_leader_away(phase->cause.why);
-      hidden.push_back(hiding - (of_request ? timed_out : restarts ? sessions : Duration{}));
+      hidden.push_back(hiding - (is_behind_transaction(phase->cause.why) ? of_producer
+                                 : of_request                            ? timed_out
+                                 : restarts                              ? sessions
+                                                                         : Duration{}));
       advised.emplace_back();
     }
     if (phase->cause.why == Why::kMemberDied && known->cause.error == protocol::ErrorCode::kNone)
@@ -137,6 +141,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds && !follows) {
       hiding = hiding + (phase->to - phase->from);
       if (of_request) timed_out = timed_out + (phase->to - phase->from);
+      if (phase->cause.step == Cause::Step::kTransaction)
+        of_producer = of_producer + (phase->to - phase->from);
       if (is_member_gone(phase->cause.why)) sessions = sessions + (phase->to - phase->from);
     }
   }

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
-#include <unordered_map>
 
 #include "engine/base/hash.hpp"
 #include "engine/base/note_values.hpp"
@@ -17,9 +16,6 @@ namespace logarium::lab {
 namespace {
 
 using protocol::RecordView;
-
-constexpr std::size_t kExamplesMax = 3;
-constexpr std::size_t kShownBytesMax = 60;
 
 std::uint64_t hash_of_part(const std::optional<ByteView>& part) {
   return part ? hash_bytes(*part) : 0;
@@ -38,47 +34,6 @@ void each_record(protocol::Batch batch, const std::string& topic, PartitionIndex
     const std::uint64_t identity = hash_of_content(place, record);
     take(record, fold(identity, static_cast<std::uint64_t>(record.timestamp)), identity);
   }
-}
-
-std::optional<ByteView> unique_part(const RecordView& record, const Unique& unique) {
-  if (unique.by != Unique::By::kHeader)
-    return unique.by == Unique::By::kKey ? record.key : record.value;
-  const auto last = std::find_if(record.headers.rbegin(), record.headers.rend(),
-                                 [&unique](const auto& one) { return one.key == unique.header; });
-  return last == record.headers.rend() ? std::nullopt : last->value;
-}
-
-// A re-created topic has a new id, and may reuse keys.
-std::uint64_t kind_of(const StoredRecord& stored, const std::optional<ByteView>& unique) {
-  const Uuid topic = stored.partition.ref.topic;
-  return fold(fold(topic.high, topic.low), unique ? hash_bytes(*unique) : stored.identity);
-}
-
-std::string shortened(ByteView bytes) {
-  const std::string_view text = text_of(bytes);
-  return '"' + printable(text.substr(0, kShownBytesMax)) +
-         (text.size() > kShownBytesMax ? "...\"" : "\"");
-}
-
-struct Place {
-  PartitionIndex partition;
-  Offset offset;
-};
-
-std::string twice_text(const StoredRecord& stored, Place first, const Fate* repeated) {
-  const RecordView& record = stored.record;
-  const std::string what = record.key     ? "key " + shortened(*record.key)
-                           : record.value ? "value " + shortened(*record.value)
-                                          : std::string("a record");
-  const std::string why =
-      repeated == nullptr
-          ? "it was sent again as a new record, which an idempotent producer cannot detect"
-      : repeated->last->batch.has_producer_id()
-          ? "its producer sent it again with a different producer id or epoch"
-          : "its client sent it again, and is not idempotent (enable.idempotence)";
-  return fmt::format("{} is in {}-{} at offset {} and in {}-{} at offset {}: {}", what,
-                     stored.topic, first.partition.value(), first.offset.value(), stored.topic,
-                     stored.partition.ref.partition.value(), record.offset.value(), why);
 }
 
 void count_outcome(const Attempt& attempt, Fate& fate) {
@@ -157,14 +112,6 @@ std::uint64_t hash_of_content(std::uint64_t seed, const RecordView& record) {
   for (const protocol::HeaderView& header : record.headers)
     hash = fold(fold(hash, hash_text(header.key)), hash_of_part(header.value));
   return hash;
-}
-
-std::optional<Unique> parse_unique(const std::string& text) {
-  constexpr std::string_view kHeader = "header:";
-  if (text == "key") return Unique{Unique::By::kKey, ""};
-  if (text == "value") return Unique{Unique::By::kValue, ""};
-  if (!text.starts_with(kHeader) || text.size() == kHeader.size()) return std::nullopt;
-  return Unique{Unique::By::kHeader, text.substr(kHeader.size())};
 }
 
 const char* Fate::outcome() const {
@@ -427,6 +374,17 @@ void Fates::add_doubtful_retries_to(run::Evidence& evidence) const {
         "give each record an id",
         run::client_name(run_, of.first), of.second)));
   }
+  std::set<NodeIndex> limited;
+  for (const Record& record : records_) {
+    const Attempt& last = attempt_of(record.last);
+    if (!last.implicit || record.first == record.last) continue;
+    ++evidence.doubtful_retries[{last.client->node.value(), *last.topic}].unknown;
+    if (!limited.insert(last.client->node).second) continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "{} did not repeat a failed retry; its records are stored, and count as acknowledged "
+        "unless its limit on retries was reached",
+        run::client_name(run_, last.client->node.value()))));
+  }
 }
 
 // The same content as a new record, after one that was stored although its client was not told so:
@@ -515,60 +473,6 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
                   });
     }
   }
-}
-
-Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
-  Duplicates out;
-  const auto is_doubled = [](const Fate& fate) {
-    return fate.stored > fate.sent() && !fate.doubtful();
-  };
-  if (!unique && std::none_of(fates_.begin(), fates_.end(), is_doubled)) return out;
-  struct Seen {
-    Place first;
-    std::int32_t times = 0;
-  };
-  std::unordered_map<std::uint64_t, Seen> seen;
-  std::vector<std::uint64_t> kinds;  // of the copies
-  each_stored([&](const StoredRecord& stored) {
-    if (!stored.visible) return;
-    const Fate* fate = find(stored.identity);
-    const Fate* repeated = fate != nullptr && is_doubled(*fate) ? fate : nullptr;
-    const std::optional<ByteView> part =
-        unique ? unique_part(stored.record, *unique) : std::nullopt;
-    if (unique) ++(part ? out.compared : out.without)[stored.topic];
-    if (!part && repeated == nullptr) return;
-    const std::uint64_t kind = kind_of(stored, part);
-    const Place here{stored.partition.ref.partition, stored.record.offset};
-    Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
-    if (++one.times <= (part ? 1 : repeated->sent())) return;
-    out.copies.push_back({stored.partition.ref, stored.record.offset});
-    kinds.push_back(kind);
-    if (out.examples.size() < kExamplesMax) {
-      out.examples.push_back(twice_text(stored, one.first, repeated));
-    }
-  });
-  if (!kinds.empty()) add_writers(unique, kinds, out);
-  return out;
-}
-
-// Copies in different partitions have no order, so each counts for all who sent its kind.
-void Fates::add_writers(const std::optional<Unique>& unique,
-                        const std::vector<std::uint64_t>& kinds, Duplicates& out) const {
-  std::map<std::uint64_t, std::set<history::ClientId>> writers;
-  for (const std::uint64_t kind : kinds) writers[kind];
-  std::set<std::uint64_t> identities;
-  each_stored([&](const StoredRecord& stored) {
-    const auto part = unique ? unique_part(stored.record, *unique) : std::nullopt;
-    const auto of_kind = writers.find(kind_of(stored, part));
-    if (!stored.visible || of_kind == writers.end() ||
-        !identities.insert(fold(of_kind->first, stored.identity)).second)
-      return;
-    const auto identity_of = [](const Record& record) { return record.last.identity; };
-    auto one = std::ranges::lower_bound(records_, stored.identity, {}, identity_of);
-    for (; one != records_.end() && identity_of(*one) == stored.identity; ++one)
-      of_kind->second.insert(attempt_of(one->last).client->node.value());
-  });
-  for (std::size_t i = 0; i < kinds.size(); ++i) out.copies[i].writers = writers.at(kinds[i]);
 }
 
 }  // namespace logarium::lab

@@ -151,8 +151,10 @@ void Ledger::acknowledge_earlier(const Attempt& later, Offset base) {
     if (own.producer_epoch != later.batch.producer_epoch) return true;
     if (own.base_sequence >= later.batch.base_sequence)
       return own.base_sequence == later.batch.base_sequence;
-    if (const std::optional<Offset> at = written_before(later.partition, base, own))
+    if (const std::optional<Offset> at = written_before(later.partition, base, own)) {
       acked_at(attempts_[number], *at);
+      attempts_[number].implicit = true;
+    }
     return true;
   });
 }

@@ -43,6 +43,7 @@ struct Attempt {
   std::int16_t acks = 0, error = 0;
   Outcome outcome = Outcome::kOpen;
   bool restamped = false;  // its client may give each attempt new timestamps
+  bool implicit = false;   // it was acknowledged by the success of a later sequence
   Offset base{-1};         // where it was acknowledged
   Instant sent;
   Instant ended = kNever;  // when the client had its answer, or lost the connection

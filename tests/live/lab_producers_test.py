@@ -179,5 +179,14 @@ def test_a_later_success_acknowledges_a_refused_batch_only_with_idempotence(idem
         has(lab.judge()['counts'], acked=4 - unknown, unknown=unknown, lost=0, duplicates=0)
 
 
+def test_a_batch_that_may_have_used_up_its_retries_is_in_doubt():
+    with Lab() as lab:
+        one = producer(lab, enable_idempotence=True, retries=1)
+        lab.fault(labs.refusing('REQUEST_TIMED_OUT', count=2, handled=True))
+        write(one)
+        write(one)
+        same(lab.judge(expect={'at most': {'unknown': 0}})['verdict'], 'inconclusive')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

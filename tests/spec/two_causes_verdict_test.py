@@ -152,19 +152,21 @@ class AbandonedTransactions(Case):
 
     def test_a_coordinator_that_works_leaves_the_timeout_or_its_checks_to_decide(self):
         interval = 'transaction.abort.timed.out.transaction.cleanup.interval.ms'
-        for timeout, seconds, setting in ((5000, 10, interval), (9000, 10, 'transaction.timeout.ms'),
-                                          (15_000, 20, 'transaction.timeout.ms')):
+        own = 'transaction.timeout.ms'
+        for timeout, seconds, setting in (5000, 10, interval), (9000, 10, own), (15_000, 20, own):
             self.wait(self.abandoned(timeout=timeout), 'without_reads', seconds - 1, seconds + 1,
                       'open transaction', setting)
 
     def test_the_timeout_ends_the_transaction_of_a_producer_that_is_cut_off(self):
-        cut = {'when': {'transaction joined': 'transfers-1', 'nth': 5}, 'delay': '100ms',
-               'cut': {'from': 'client(transfers-1)'}, 'for': '100s'}
-        result = run(topics=[ON_ONE], phases=course(130), faults=[cut],
-                     clients=[SOURCE, {'transfers': {'topic': 't', 'rate': '2/s', 'pause': '400ms'}},
-                              {'consumer': {'assign': 't', 'config': COMMITTED}}])
-        self.wait(result, 'without_reads', 60, 71, 'open transaction', 'transaction.timeout.ms')
-        self.assertGreater(lasted(result, 'reads', 'a network partition'), 10)
+        bank = {'transfers': {'topic': 't', 'rate': '2/s', 'pause': '400ms'}}
+        for seconds, least, most in (100, 60, 71), (50, 50, 60):
+            cut = {'when': {'transaction joined': 'transfers-1', 'nth': 5}, 'delay': '100ms',
+                   'cut': {'from': 'client(transfers-1)'}, 'for': f'{seconds}s'}
+            result = run(topics=[ON_ONE], phases=course(130), faults=[cut],
+                         clients=[SOURCE, bank, {'consumer': {'assign': 't', 'config': COMMITTED}}])
+            self.wait(result, 'without_reads', least, most, 'open transaction',
+                      'transaction.timeout.ms')
+            self.assertGreater(lasted(result, 'reads', 'a network partition'), 10)
 
     def test_a_coordinator_that_cannot_abort_is_the_cause(self):
         for result, words, seconds in (

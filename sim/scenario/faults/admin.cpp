@@ -10,7 +10,6 @@
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/scenario/check_faults.hpp"
-#include "sim/scenario/clients.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/world/world.hpp"
 

@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+"""A copier's inputs are counted whoever reads its outputs. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import COMMITTED, Case, copier, member, producer, run
+
+TOPICS = [{'name': 'in'}, {'name': 'out', 'partitions': 2}, {'name': 'last'}]
+SOURCE = producer('in', rate='50/s', records=500, start='9s')
+NONE_LOST = {'at most': {'inputs lost': 0}}
+
+
+def pipeline(*clients, faults=()):
+    return run(topics=TOPICS, clients=[SOURCE, *clients], faults=faults, expect=NONE_LOST,
+               phases=[{'chaos': '25s'}])
+
+
+def reader(**more):
+    return member(**{'topics': 'out', 'config': COMMITTED, **more})
+
+
+class Outputs(Case):
+    def test_the_next_copier_reads_them(self):
+        first = copier(guarantee='at most once', processing={'per poll': '500ms'},
+                       **{'consumer config': {'session.timeout.ms': 6000}})
+        second = copier(name='second', group='next', **{'from': 'out', 'to': 'last'})
+        last = {'consumer': {'name': 'last', 'assign': 'last', 'config': COMMITTED}}
+        result = pipeline(first, second, last, faults=[fault(12.2, 'crash', 'client(copier-1)', 1)])
+        arrived = next(one for one in result['records']['consumers'] if one['topic'] == 'last')
+        self.assertGreater(result['counts']['inputs lost'], 0)
+        self.assertEqual(result['counts']['inputs lost'], 500 - arrived['delivered'])
+        self.assertFalse(result['as_expected'])
+
+    def test_a_member_that_would_start_at_the_end_reads_some(self):
+        result = pipeline(copier(), reader(), reader(name='other', **{'from': 'latest'}))
+        self.assertTrue(result['as_expected'])
+
+    def test_an_output_that_is_stored_twice_doubles_its_input_and_a_second_reader_does_not(self):
+        careless = copier(guarantee='at least once',
+                          **{'producer config': {'enable.idempotence': False}})
+        drop = fault(12, 'filter', {'from': 'client(copier-1)', 'api': 'Produce',
+                                    'messages': 'response', 'count': 1})
+        for faults in [], [drop]:
+            counts = pipeline(careless, reader(), reader(group='h'), faults=faults)['counts']
+            self.assertEqual(counts['stored twice'] > 0, bool(faults))
+            self.assertEqual(counts['inputs doubled'], counts['stored twice'])
+
+    def test_those_that_nobody_reads_committed_leave_the_limit_undecided(self):
+        skip = {'group': 'g', 'topic': 'out', 'to': 'latest'}
+        elsewhere = {'target': 'members(g)', 'topics': ['last']}
+        for readers, faults in (
+                ([reader(), reader(name='other', config={})], []),
+                ([reader()], [fault(0, 'leave', 'members(g)')]),
+                ([reader()], [fault(12, 'subscribe', elsewhere)]),
+                ([reader()], [fault(11, 'leave', 'members(g)'), fault(14, 'reset offsets', skip),
+                              fault(15, 'join', 'g')])):
+            with self.subTest(faults):
+                result = pipeline(copier(), *readers, faults=faults)
+                self.assertEqual(result['verdict'], 'inconclusive')
+                counts = result['counts']
+                self.assertEqual((counts['inputs lost'], counts['inputs pending']), (0, 0))
+
+
+if __name__ == '__main__':
+    unittest.main()
