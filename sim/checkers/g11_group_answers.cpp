@@ -37,6 +37,7 @@ struct LoggedOffsets {
   // Without a value where a later record has overtaken it, as in compaction.
   std::map<ProducerId, std::map<Key, std::pair<Offset, std::optional<group::OffsetCommitValue>>>>
       pending;
+  Duration backdated;  // the most by which a commit's time lies before that of its batch
 
   void add(const protocol::Batch& batch) {
     if (const auto marker = protocol::marker_of(batch)) {
@@ -51,6 +52,9 @@ struct LoggedOffsets {
       auto* record = std::get_if<group::OffsetCommitRecord>(&change);
       if (record == nullptr) continue;
       const Key key{record->key.group, {record->key.topic, PartitionIndex(record->key.partition)}};
+      if (record->value)
+        backdated = std::max(backdated,
+                             milliseconds(batch.max_timestamp - record->value->commit_timestamp));
       if (batch.is_transactional()) {
         pending[batch.producer_id][key] = {at, std::move(record->value)};
       } else {
@@ -223,6 +227,11 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     const LoggedOffsets* log =
         logs_[{step.at.node, home.ref()}].read(step, home, property(), findings);
     if (log == nullptr) return;
+    // Offsets expire by that time.
+    if (log->backdated > seconds(3600))
+      return tell(kGroupAnswersCommitted, step, home.ref(), findings,
+                  {fmt::format("an offset in {} is older than its commit", name_of(home.ref())),
+                   "the time of its batch", fmt::format("{} earlier", to_string(log->backdated))});
     for (const auto& [group, offsets] : shard->second.offsets().all()) {
       for (const auto& [partition, entry] : offsets) {
         findings.checked(kGroupAnswersCommitted);

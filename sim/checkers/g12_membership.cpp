@@ -79,6 +79,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (step.server.groups() == nullptr) return;
     Known& known = coordinators_[step.at.node];
     const Sizes before = std::exchange(known.sizes, {});
+    const Revocations revoking = std::exchange(known.revocations, {});
     known.targets_checked.clear();
     if (open.empty()) known.from_outsiders.clear();
     for (const auto& [index, shard] : step.server.groups()->shards()) {
@@ -89,8 +90,10 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         check_reconciled(step, index, group, findings);
         for (const auto& [name, member] : group.members()) {
           check_timer(step, id, member.session, "session", findings);
-          if (!member.is_classic() && member.reading.state == group::MemberState::kUnrevoked)
-            check_timer(step, id, member.task, "revocation", findings);
+          if (member.is_classic() || member.reading.state != group::MemberState::kUnrevoked)
+            continue;
+          check_timer(step, id, member.task, "revocation", findings);
+          check_revocation(step, group, member, revoking, findings);
         }
       }
       for (const auto& [id, group] : shard.groups()) {
@@ -117,8 +120,17 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
  private:
   using Sizes =
       std::map<std::pair<group::GroupNumber, std::int32_t>, std::size_t>;  // by generation
+  struct Revocation {
+    std::int32_t group_epoch = 0, target_epoch = 0;
+    group::Reading reading;
+    group::MemberValue about;
+    Instant deadline;
+  };
+  using Revocations =
+      std::map<std::pair<group::GroupNumber, group::ConsumerMember::Number>, Revocation>;
   struct Known {
-    Sizes sizes = {};                             // at the coordinator's last audit
+    Revocations revocations = {};                 // at the coordinator's last audit
+    Sizes sizes = {};                             // the same
     std::set<GroupRef> targets_checked = {};      // since then
     std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
     MemberSteps steps;
@@ -131,6 +143,27 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     report(findings, step.at,
            {fmt::format("group {} would wait for a silent member for ever", group),
             fmt::format("a timeout for the member's {}", what), "no timer"});
+  }
+
+  // While nothing changes, a member gets no more time to give its partitions up.
+  void check_revocation(const ServerStep& step, const group::ConsumerGroup& group,
+                        const group::ConsumerMember& member, const Revocations& before,
+                        Findings& findings) {
+    const std::pair key(group.number(), member.number);
+    const Revocation& now = coordinators_[step.at.node].revocations[key] = {
+        group.epoch(), group.target_epoch(), member.reading, member.about,
+        step.server.timers().deadline(member.task)};
+    const auto found = before.find(key);
+    if (found == before.end()) return;
+    const Revocation& then = found->second;
+    if (std::tie(then.group_epoch, then.target_epoch, then.reading, then.about) !=
+            std::tie(now.group_epoch, now.target_epoch, now.reading, now.about) ||
+        then.deadline <= step.at.clocks.monotonic || now.deadline <= then.deadline)
+      return;
+    report(findings, step.at,
+           {fmt::format("group {} keeps waiting for a member that does not revoke", group.id()),
+            "one rebalance timeout for a revocation",
+            fmt::format("{} more", to_string(now.deadline - then.deadline))});
   }
 
   static void check_reconciled(const ServerStep& step, PartitionIndex shard,

@@ -190,7 +190,7 @@ inline constexpr Property kGroupAnswersCommitted{
     "A coordinator acknowledges a commit or a KIP-848 heartbeat only when its records are "
     "committed. OffsetFetch returns the offsets of the committed log, and no unstable one where "
     "that is asked for. A commit whose write fails can be retried, and a deleted group has no "
-    "offsets."};
+    "offsets. Each offset is stored with the time of its commit."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "

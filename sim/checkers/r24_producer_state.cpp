@@ -21,10 +21,12 @@ struct ImpliedState {
   struct Producer {
     protocol::Batch last;
     std::optional<Offset> open_since;
+    std::uint64_t content = 0;  // of its last batch that is no marker
   };
   struct Abort {
     ProducerId producer;
     Offset first, marker;
+    Offset stable;  // the start of the oldest transaction that stays open, or the next offset
   };
   Offset from;  // of the oldest batch that was read
   std::map<ProducerId, Producer> producers;
@@ -39,10 +41,14 @@ struct ImpliedState {
       const std::optional<Offset> first = std::exchange(producer.open_since, std::nullopt);
       if (marker->commits()) return;
       abort_markers.insert(batch.base_offset);
-      if (first) aborts.push_back({batch.producer_id, *first, batch.base_offset});
-    } else if (batch.is_transactional() && !producer.open_since) {
-      producer.open_since = batch.base_offset;
+      Offset stable = batch.next_offset();
+      for (const auto& [id, other] : producers)
+        stable = std::min(stable, other.open_since.value_or(stable));
+      if (first) aborts.push_back({batch.producer_id, *first, batch.base_offset, stable});
+      return;
     }
+    producer.content = batch.content();
+    if (batch.is_transactional() && !producer.open_since) producer.open_since = batch.base_offset;
   }
   // A transaction may have begun before the batches that were read.
   [[nodiscard]] bool same_start(Offset implied, Offset known) const {
@@ -99,7 +105,7 @@ std::optional<StateMismatch> compare_producer(const ImpliedState& implied, Produ
     if (known.count == 0 || known.last().last_offset < implied.from) return std::nullopt;
     return {{id, fmt::format("no batch from offset {} on", implied.from.value()), seen}};
   }
-  const auto& [last, open] = found->second;
+  const auto& [last, open, content] = found->second;
   if (last.producer_epoch != known.epoch) {
     return {{id, fmt::format("epoch {}", last.producer_epoch.value()),
              fmt::format("epoch {}", known.epoch.value())}};
@@ -136,6 +142,12 @@ std::optional<StateMismatch> compare_aborts(const ImpliedState& implied, const l
     if (one == indexed.end()) return {{abort.producer, text(abort), "no index entry"}};
     if (!implied.same_start(abort.first, one->first))
       return {{abort.producer, text(abort), text(*one)}};
+    // A fetch searches the index no further than that.
+    if (one->last_stable > abort.stable)
+      return {{abort.producer,
+               fmt::format("{} with a last stable offset of at most {}", text(abort),
+                           abort.stable.value()),
+               fmt::format("{}", one->last_stable.value())}};
   }
   return std::nullopt;
 }
@@ -189,7 +201,7 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
     for (const auto& [id, producer] : implied.producers) {
       if (wrong || known.contains(id)) continue;
       // Real clients can shorten producer.id.expiration.ms for a while, so theirs may be gone.
-      const bool simulated = state.sends().find(partition.ref, producer.last.content()).has_value();
+      const bool simulated = state.sends().find(partition.ref, producer.content).has_value();
       const bool kept = simulated && !state.producer_expiry().may_have_expired(
                                          world, at, producer.last.max_timestamp);
       if (producer.open_since || kept) {

@@ -272,6 +272,9 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
         !expired_by_fault_.contains(changed.transaction) &&
         id->written_ms - from.started_ms.value_or(0) < from.timeout_ms)
       unmet = "no abort before transaction.timeout.ms";
+    const txn::Transaction* held = step.server.transactions()->find(name->second);
+    if (held != nullptr && held->state == txn::State::kOngoing && held->previous)
+      unmet = "an ongoing transaction that no request of a former epoch can end";
     if (unmet.empty()) return;
     wrong(step, id->name, findings,
           {"made a step that is not allowed", std::string(unmet),
