@@ -78,20 +78,45 @@ void forget_broker(BrokerId id, Facts& facts) {
   if (facts.brokers.contains(id) && !facts.brokers.at(id).config) facts.brokers.erase(id);
 }
 
-// Without Markdown's fences and quote marks, and the byte order marks of files that were joined.
-// Every line keeps its number.
-std::string without_markup(std::string_view text) {
+std::string_view without_quote_marks(std::string_view line) {
+  while (without_blanks(line).starts_with('>') && line.find('>') < 2) {
+    line.remove_prefix(line.find('>') + 1);
+    if (line.starts_with(' ')) line.remove_prefix(1);
+  }
+  return line;
+}
+
+bool is_fence(std::string_view line) {
+  line = without_blanks(line);
+  return (line.starts_with("```") || line.starts_with("~~~")) &&
+         line.find_first_of("=:") == std::string_view::npos;
+}
+
+// Without Markdown's quote marks and what lies around its code blocks, and without the byte order
+// marks of files that were joined. Every line keeps its number.
+std::string without_markup(std::string_view text, const std::string& file, Notes& notes) {
   constexpr std::string_view kMark = "\xef\xbb\xbf";
-  std::string out;
+  std::vector<std::string_view> lines;
   while (!text.empty()) {
-    std::string_view line =
-        text.substr(0, std::min(text.find_first_of("\r\n"), text.size() - 1) + 1);
+    std::string_view line = text.substr(0, text.find_first_of("\r\n"));
     text.remove_prefix(line.size());
+    if (!text.empty()) text.remove_prefix(text.starts_with("\r\n") ? 2 : 1);
     if (line.starts_with(kMark)) line.remove_prefix(kMark.size());
-    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
-    const bool fence =
-        line.starts_with("```") && line.find_first_of("=:") == std::string_view::npos;
-    out += fence ? line.substr(std::min(line.find_first_of("\r\n"), line.size())) : line;
+    lines.push_back(without_quote_marks(line));
+  }
+  const auto fences = std::ranges::count_if(lines, is_fence);
+  const bool has_blocks = fences > 0 && fences % 2 == 0;
+  std::string out;
+  bool inside = false;
+  for (const std::string_view line : lines) {
+    if (is_fence(line)) {
+      inside = !inside;
+    } else if (inside || !has_blocks) {
+      out += line;
+    } else if (!without_blanks(line).empty()) {
+      notes.add(Notes::Kind::kLeftOut, "the text outside the code blocks of", file);
+    }
+    out += '\n';
   }
   return out;
 }
@@ -235,7 +260,8 @@ void take_zookeeper(Properties& given, Facts& facts) {
 }
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given = properties_in(server_entries(without_markup(text)), facts.notes);
+  Properties given =
+      properties_in(server_entries(without_markup(text, file, facts.notes)), facts.notes);
   const auto of_servers = [](const auto& config) {
     return scenario::is_of_servers(config.first) &&
            !scenario::has_config(ConfigKind::kProducer, config.first);
@@ -287,7 +313,8 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
 }
 
 Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
-  const Result<Entries> entries = client_entries(without_markup(text), facts.notes);
+  const Result<Entries> entries =
+      client_entries(without_markup(text, file, facts.notes), facts.notes);
   if (!entries) return Error{file + ':' + entries.error().message};
   auto [producer, consumer] = in_java_names(entries.value(), file, facts);
   if (!producer && !consumer)

@@ -56,7 +56,9 @@ Advice sooner_abort(std::int64_t timeout_ms, std::int64_t interval_ms, std::int6
   const Advice timeout =
       shorter("transaction.timeout.ms", Advice::Scope::kClient, timeout_ms, 2000);
   if (checked_age_ms > timeout.other) return timeout;
-  if (overdue <= history::kStall * 2) return overdue.ns < 0 ? Advice{} : timeout;
+  if (overdue.ns < 0) return {};
+  if (overdue <= history::kStall * 2 || timeout.value - timeout.other >= interval_ms)
+    return timeout;
   return shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
                  Advice::Scope::kBroker, interval_ms, 1000);
 }

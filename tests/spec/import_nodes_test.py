@@ -88,6 +88,13 @@ class Nodes(unittest.TestCase):
             found = self.imported(CLEAN, servers=[paste(server)], clients=[paste(client)])
             self.assertEqual((found, self.notes), clean)
 
+    def test_prose_around_a_code_block_sets_nothing(self):
+        clean = self.imported(CLEAN, clients=['acks=1\n'])
+        for text in ('```\nacks=1\n```\n\nacks is my question.\n',
+                     '1. Config:\n   ~~~properties\n   acks=1\n   ~~~\n'):
+            self.assertEqual(self.imported(CLEAN, clients=[text]), clean)
+            self.assertIn('the text outside the code blocks', self.notes)
+
     def test_an_assignor_that_is_not_simulated_conflicts_with_nothing(self):
         self.imported(CLEAN, clients=['group.id=g\npartition.assignment.strategy=com.acme.Own\n'])
         self.assertIn('does not accept: partition.assignment.strategy', self.notes)

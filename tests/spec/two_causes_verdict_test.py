@@ -189,6 +189,10 @@ class AbandonedTransactions(Case):
             self.assertAlmostEqual(result['counts']['seconds without reads'], seconds, delta=1)
             self.assertEqual('transaction.timeout.ms' in settings(result), timeout == 60_000)
 
+    def test_a_new_coordinator_does_not_make_its_checks_decide(self):
+        result = self.abandoned(fault(29, 'stop', 'broker(3)'), timeout=20_000)
+        self.wait(result, 'without_reads', 25, 32, 'open transaction', 'transaction.timeout.ms')
+
     def test_a_restart_before_the_check_that_a_shorter_timeout_would_meet(self):
         """With 10 s the transaction would time out at 20.2 s, and be aborted at 30 s."""
         for restart, named in (28, False), (35, True):
