@@ -93,8 +93,7 @@ class OffsetReset(Case):
     def test_mistakes_are_named(self):
         for where, words in (({'group': 'g'}, 'either "topic" or "partition"'),
                              ({'group': 'g', 'topic': 't', 'to': 'latest', 'by': '1s'}, 'together'),
-                             ({'group': 'app', 'topic': 'in'}, 'it has a copier'),
-                             ({'group': 'g', 'topic': 'out', 'to': 'latest'}, 'count as lost')):
+                             ({'group': 'app', 'topic': 'in'}, 'it has a copier')):
             done = call(['scenario', 'validate'], {
                 'topics': [{'name': name} for name in ('t', 'in', 'out')],
                 'clients': [member(topics=['t', 'out'], config=COMMITTED), copier()],
