@@ -298,6 +298,9 @@ class FateFinder {
         fate = state == Deliveries::State::kUndelivered  ? &undelivered(run, rest.from, end)
                : below(rest.from, reading_.reached, end) ? &out_.before_start
                                                          : &out_.pending;
+      } else if (state == Deliveries::State::kAbandoned && !run.keyless &&
+                 reading_.found_gone(rest.from, end)) {
+        fate = &out_.compacted;
       } else if (state == Deliveries::State::kAbandoned) {
         // `reached` may be the position of the member that died.
         const Offset passed =

@@ -20,6 +20,13 @@ void end_wait(Reading& reading, Instant now) {
   if (now - *since > kStall) reading.stalls.push_back({{*since, now}});
 }
 
+// A reader has not waited for the records that are older than itself and below its first position.
+void forget_older_records(Reading& reading, Offset end) {
+  reading.backlog.keep(std::min(reading.first_position, reading.end_when_wanted), end);
+  if (reading.backlog.empty()) reading.waiting.reset();
+  if (reading.waiting) reading.waiting = std::max(*reading.waiting, reading.backlog.since());
+}
+
 void end_unreplicated(Partition& partition, Instant now) {
   const std::optional<Instant> since = std::exchange(partition.unreplicated_since, std::nullopt);
   if (since && now - *since > kStall) partition.unreplicated.push_back({*since, now});
@@ -146,7 +153,6 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   end_unreplicated(partition, now);
   if (partition.written_end > end) begin_unreplicated(ref, partition, now);
   for (auto& [reader, reading] : partition.readings) {
-    reading.appended = true;
     // After a loss the log ends before the reader's position, and what comes next is new to it.
     if (reading.next > end && shrinks) reading.lost_end = reading.next;
     reading.next = std::min(reading.next, end);
@@ -299,12 +305,13 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     }
   }
   move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
-  reading.last_position = to;
+  reading.last_position = reading.cursor = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
     reading.first_position = to;
     reading.compacted_at_first = partition.compacted_below;
     reading.positioned_at = now;
+    if (why != Skip::kOutOfRange) forget_older_records(reading, partition.end);
   }
   if (why == Skip::kRecreated && to > reading.next && reading.passed.empty()) {
     reading.passed = reading.backlog;
@@ -315,8 +322,6 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   }
   reading.next = std::max(reading.next, std::min(to, partition.end));
   if (reading.next < partition.end) return begin_wait(ref, partition, reading, now);
-  // A reader that begins at the end has not waited for the records that were there before it.
-  if (first && !reading.appended) reading.waiting.reset();
   end_wait(reading, now);
   reading.backlog.clear();
 }
@@ -331,6 +336,11 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   if (delivery.client >= deliveries_.size()) deliveries_.resize(delivery.client + 1);
   ++deliveries_[delivery.client];
   if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;
+  const Range gap{LeaderEpoch(0), std::exchange(reading.cursor, range.next),
+                  std::min({range.from, reading.furthest, partition.compacted_below})};
+  reading.furthest = std::max(reading.furthest, range.next);
+  if (reading.positioned && gap.from < gap.next)
+    reading.gone_on_return.add(gap, {}, Deliveries::Identity::kSure);
   reading.start = std::min(reading.start.value_or(range.from), range.from);
   reading.reached = std::max(reading.reached, range.next);
   // Records that it has had before are no progress.

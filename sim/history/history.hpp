@@ -141,7 +141,6 @@ struct Reading {
   bool positioned = false, committed = false;
   bool awaits_successor = false;  // it was wanted when its topic was deleted, and still would be
   bool overtaken = false;         // in this wait, records that it waited for were removed
-  bool appended = false;          // since it was wanted
   std::optional<Offset> start;    // records below are not the reader's
   Offset first_position;
   Offset compacted_at_first;       // Partition::compacted_below at that time
@@ -154,6 +153,11 @@ struct Reading {
   std::vector<Jump> jumps;
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
+  Offset cursor;    // the last position, or the end of the last delivery
+  Offset furthest;  // end of any delivery
+  // Offsets that it had passed and went back to, after compaction had removed their records.
+  // They are all in epoch 0.
+  Deliveries gone_on_return;
   std::map<ClientId, std::int64_t> consumed;
 
   Offset next;                     // the first record that it may wait for
@@ -169,6 +173,13 @@ struct Reading {
   Backlog passed;
   Offset passed_to;
   Period longest_wait;  // of a record
+
+  // Whether `offset` is in `gone_on_return`. `end` is lowered to where the answer may change.
+  [[nodiscard]] bool found_gone(Offset offset, Offset& end) const {
+    const auto [state, next] = gone_on_return.at({LeaderEpoch(0), offset, end});
+    end = next;
+    return state != Deliveries::State::kUndelivered;
+  }
 };
 
 struct Partition {

@@ -205,6 +205,8 @@ class CopiedInputs {
                            state_.transactions().outcome_at(partition, poll.from) ==
                                note::TransactionOutcome::kAborted;
       const bool destroyed = compacted_without_key(partition, poll.from);
+      const history::Reading& reading =
+          reading_of(run_.history().partitions().at(ref), copier.copy_history()->group);
       for (std::uint32_t i = 0; i < poll.records; ++i) {
         const workload::Uid uid = own.uids()[poll.first_uid + i];
         Input& input = inputs_[uid];
@@ -212,7 +214,9 @@ class CopiedInputs {
         input.behind |= poll.from + i < position;
         input.aborted = aborted;
         input.in_hand |= in_hand;
-        input.superseded = retries && !destroyed && input.outputs == 0 && !input.copied &&
+        Offset end = poll.from + i + 1;
+        const bool came_back = retries || reading.found_gone(poll.from + i, end);
+        input.superseded = came_back && !destroyed && input.outputs == 0 && !input.copied &&
                            !partition.deleted && poll.from >= partition.ghost_start &&
                            checkers::compaction_removed(run_.world(), partition, poll.from, uid);
       }
