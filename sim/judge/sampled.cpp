@@ -101,6 +101,18 @@ Duration unseen_write_outage(const Outcome& outcome, const std::string& topic) {
   return most;
 }
 
+// How long a member waits whose commit is in flight when its coordinator stops answering.
+Duration unanswered_commit(const Outcome& outcome, const scenario::Model& model) {
+  const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
+  std::int64_t ms = 0;
+  if (!had("power loss") && !had("pause") && !had("cut")) return {};
+  for (const scenario::Client& client : model.clients) {
+    if (client.commit != scenario::CommitKind::kAutomatic)
+      ms = std::max(ms, scenario::config_number(client.config, "request.timeout.ms", 30'000));
+  }
+  return milliseconds(ms);
+}
+
 // A wait that the sample may lack altogether is as long as the longest of any kind. It begins with
 // a record that is unreplicated, unread or being committed when a fault fires.
 Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
@@ -127,7 +139,8 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
        {&all.unacknowledged, &all.unreplicated, &all.unreadable, &all.offset_commits}) {
     for (const Impact::Wait& wait : *waits) longest = std::max(longest, wait.total);
   }
-  return longest;
+  return count.has(Count::kAfterOffsetCommitWaits) ? longest + unanswered_commit(outcome, model)
+                                                   : longest;
 }
 
 // How many partitions' waits the count adds up.
@@ -377,10 +390,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
     if (std::abs(seen - limit) < margin) {
       why = fmt::format("the sample gives {0}{2}, which may be {1}{2} off", seen, margin, unit);
     } else if (!reached && most > 0 && limit < most * partitions_summed(model, parsed) + margin) {
-      why = fmt::format(
-          "clients waited for {} s, and one record that the sample lacks can make this wait as "
-          "long",
-          in_seconds(unseen, 1));
+      why = fmt::format("one record that the sample lacks can cause a wait of {} s",
+                        in_seconds(unseen, 1));
     }
   }
   if (why.empty() && !reached) why = missed_by_faults(outcome, model, count, limit);
