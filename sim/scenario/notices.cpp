@@ -20,6 +20,7 @@
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/network.hpp"
+#include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/roles.hpp"
@@ -266,6 +267,43 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+// The fault has the defaults of "topics", not those of the brokers.
+void add_defaults_of_created_topics(const Model& model, std::vector<std::string>& out) {
+  const auto add = [&](const Topic& topic, const char* name, const char* key, const Number& own,
+                       const Number& usual) {
+    const auto given = model.cluster.config.find(name);
+    const std::string value = std::to_string(usual.value());
+    if (given == model.cluster.config.end() || own != usual || given->second.text == value) return;
+    out.push_back(fmt::format(R"({} has no effect on "create topic": {} has "{}": {})", name,
+                              topic.name, key, value));
+  };
+  const Topic usual;
+  for (const Fault& fault : model.faults) {
+    const auto* create = fault.action.as<faults::CreateTopic>();
+    if (create == nullptr || !create->topic.assignment.empty()) continue;
+    const Topic& topic = create->topic;
+    add(topic, "default.replication.factor", "replication.factor", topic.replication_factor,
+        usual.replication_factor);
+    add(topic, "num.partitions", "partitions", topic.partitions, usual.partitions);
+  }
+}
+
+void add_slowed_members(const Model& model, std::vector<std::string>& out) {
+  const auto processes = [](const Client& one) { return one.processing != Processing{}; };
+  const auto names_clients = [](const std::string& target) {
+    return target.find("client") != std::string::npos || target.find("member") != std::string::npos;
+  };
+  const auto slows_clients = [&](const Fault& fault) {
+    return fault.action.as<faults::SlowNode>() != nullptr &&
+           std::ranges::any_of(fault.action->target, names_clients);
+  };
+  if (std::ranges::any_of(model.clients, processes) &&
+      std::ranges::any_of(model.faults, slows_clients)) {
+    out.emplace_back(
+        R"("slow node" slows a client's library, and has no effect on its "processing")");
+  }
+}
+
 void add_other_mode(const Cluster& cluster, std::vector<std::string>& out) {
   ConfigMap all = cluster.config;
   for (const BrokerOverride& one : cluster.per_broker)
@@ -481,6 +519,8 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   }
   add_other_mode(model.cluster, out);
   add_defaults_of_topics(model, out);
+  add_defaults_of_created_topics(model, out);
+  add_slowed_members(model, out);
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);
   add_fetch_wait(model.cluster, out);
