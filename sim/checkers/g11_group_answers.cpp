@@ -129,18 +129,19 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
 
  private:
-  // Markers do not count: they change no group.
-  static bool has_uncommitted_records(const Exchange& e, const log::Log& log, Offset end) {
-    if (log.high_watermark() >= end) return false;
-    bool found = false;
+  // Calls `take` with the batches between the high watermark and `end`, in any order. Markers do
+  // not count: they change no group. False when the files cannot tell.
+  static bool read_uncommitted(const Exchange& e, const log::Log& log, Offset end,
+                               const std::function<void(const protocol::Batch&)>& take) {
+    if (log.high_watermark() >= end) return true;
     const auto goes_on = [&](const protocol::Batch& batch) {
-      found = found || (batch.base_offset < end && !batch.is_control());
-      return !found;
+      if (batch.base_offset < end && !batch.is_control()) take(batch);
+      return true;
     };
     const auto& in_memory = log.tail().entries();
     for (std::size_t at = log.tail().find(log.log_end()); at < in_memory.size(); ++at)
       goes_on(in_memory[at].batch);
-    return read_log(e.world.files(e.at.node), log, log.high_watermark(), end, goes_on) && found;
+    return read_log(e.world.files(e.at.node), log, log.high_watermark(), end, goes_on);
   }
 
   template <class Request, class Response>
@@ -150,7 +151,9 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     const LogPosition* then = e.position_on_arrival(home);
     if (then == nullptr || !acknowledges(protocol::as<Response>(*e.response))) return;
     findings.checked(kGroupAnswersCommitted);
-    if (!has_uncommitted_records(e, home->log(), then->pending_end)) return;
+    bool found = false;
+    const auto take = [&found](const protocol::Batch&) { found = true; };
+    if (!read_uncommitted(e, home->log(), then->pending_end, take) || !found) return;
     report(findings, e.at,
            {fmt::format("the coordinator of group {} acknowledged {} before its log was committed",
                         group, api),
@@ -264,6 +267,11 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     if (log == nullptr) return;
     constexpr const char* kUnstable = "UNSTABLE_OFFSET_COMMIT";
     const bool stable_only = e.asked<protocol::OffsetFetchRequest>().require_stable;
+    // A former coordinator may have acknowledged these.
+    LoggedOffsets later;
+    const auto take = [&later](const protocol::Batch& batch) { later.add(batch); };
+    if (stable_only && !read_uncommitted(e, home->log(), home->log().pending_end(), take))
+      later = {};
     for (const auto& topic : topics) {
       const Uuid id = protocol::id_in(topic);
       const metadata::Topic* known = id.is_zero() ? nullptr : e.server.image()->topic(id);
@@ -281,8 +289,8 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
             value->topic_id != id)
           continue;
         findings.checked(kGroupAnswersCommitted);
-        std::string expected =
-            stable_only && log->is_unstable({group, partition}) ? kUnstable : text_of(value);
+        const bool waits = log->is_unstable({group, partition}) || later.find({group, partition});
+        std::string expected = stable_only && waits ? kUnstable : text_of(value);
         std::string seen = unstable ? kUnstable
                                     : text_of(told.committed_offset, told.committed_leader_epoch,
                                               told.metadata.value_or(""));

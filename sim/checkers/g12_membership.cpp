@@ -53,8 +53,12 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const ApiKey api = e.request.api();
     const bool answered_at_once = e.is_immediate() && e.response != nullptr;
     if (api == ApiKey::kJoinGroup) {
-      const auto* group = group_with_member(e, e.asked<JoinGroupRequest>());
-      if (auto wrong = coordinators_[e.at.node].steps.classic_member_joins(e, group))
+      const auto& join = e.asked<JoinGroupRequest>();
+      Known& known = coordinators_[e.at.node];
+      if (!join.group_instance_id && !known.static_members.empty())
+        known.joined_as_dynamic.emplace(join.group_id, join.member_id);
+      const auto* group = group_with_member(e, join);
+      if (auto wrong = known.steps.classic_member_joins(e, group))
         report(findings, e.at, *std::move(wrong));
       if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
         check_join(e, findings);
@@ -80,6 +84,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     Known& known = coordinators_[step.at.node];
     const Sizes before = std::exchange(known.sizes, {});
     const Revocations revoking = std::exchange(known.revocations, {});
+    const MemberIds were_static = std::exchange(known.static_members, {});
     known.targets_checked.clear();
     if (open.empty()) known.from_outsiders.clear();
     for (const auto& [index, shard] : step.server.groups()->shards()) {
@@ -90,6 +95,9 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         check_reconciled(step, index, group, findings);
         for (const auto& [name, member] : group.members()) {
           check_timer(step, id, member.session, "session", findings);
+          if (member.is_classic())
+            check_static(step, id, name, member.about.instance_id.has_value(), were_static,
+                         findings);
           if (member.is_classic() || member.reading.state != group::MemberState::kUnrevoked)
             continue;
           check_timer(step, id, member.task, "revocation", findings);
@@ -99,6 +107,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       for (const auto& [id, group] : shard.groups()) {
         using State = group::Group::State;
         for (const auto& [number, member] : group.members().all()) {
+          check_static(step, id, member.id, member.instance_id.has_value(), were_static, findings);
           if (!member.join && !member.sync)
             check_timer(step, id, member.session, "session", findings);
         }
@@ -128,9 +137,12 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   };
   using Revocations =
       std::map<std::pair<group::GroupNumber, group::ConsumerMember::Number>, Revocation>;
+  using MemberIds = std::set<std::pair<std::string, std::string>>;  // by group and member id
   struct Known {
-    Revocations revocations = {};                 // at the coordinator's last audit
-    Sizes sizes = {};                             // the same
+    Revocations revocations = {};      // at the coordinator's last audit
+    Sizes sizes = {};                  // the same
+    MemberIds static_members = {};     // the same
+    MemberIds joined_as_dynamic = {};  // perhaps with the id of a static member that has left
     std::set<GroupRef> targets_checked = {};      // since then
     std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
     MemberSteps steps;
@@ -143,6 +155,20 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     report(findings, step.at,
            {fmt::format("group {} would wait for a silent member for ever", group),
             fmt::format("a timeout for the member's {}", what), "no timer"});
+  }
+
+  // A classic member stays static when its group changes to the other protocol.
+  void check_static(const ServerStep& step, const std::string& group, const std::string& member,
+                    bool is_static, const MemberIds& before, Findings& findings) {
+    Known& known = coordinators_[step.at.node];
+    if (is_static) {
+      known.static_members.emplace(group, member);
+    } else if (!before.empty() && before.contains({group, member}) &&
+               !known.joined_as_dynamic.contains({group, member})) {
+      report(findings, step.at,
+             {fmt::format("group {} lost the instance id of a member", group), "a static member",
+              "a dynamic member with the same member id"});
+    }
   }
 
   // While nothing changes, a member gets no more time to give its partitions up.

@@ -100,9 +100,10 @@ inline constexpr Property kResponsesMatchLog{
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap or damaged batch, its indexes and leader epochs agree with their batches, "
-    "and it uses its topic's current configs, also flush.messages. Its files end with its last "
+    "and it uses its topic's current configs, also to sync and to roll. Its files end with its "
+    "last "
     "batch, which has the same CRC on all replicas. Its checkpoints of epochs and of the cleaner "
-    "are true."};
+    "are true, and recovery leaves no file of a removed segment."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases. A "

@@ -34,8 +34,12 @@ struct Kept {
   Uid uid = kNoUid;                    // of what a simulated application wrote
   ProducerId transaction = protocol::kNoProducerId;
   std::int64_t timestamp_ms = 0;
-  bool operator==(const Kept&) const = default;
+  std::optional<std::int64_t> delete_horizon;  // of a tombstone
 };
+bool is_same_record(const Kept& a, const Kept& b) {
+  return std::tie(a.key, a.value, a.uid, a.transaction, a.timestamp_ms) ==
+         std::tie(b.key, b.value, b.uid, b.transaction, b.timestamp_ms);
+}
 using KeptRecords = std::map<Offset, Kept>;
 struct KeptMarker {
   bool commits = false;
@@ -66,6 +70,7 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
       if (record.key) kept.key = hash_bytes(*record.key);
       if (record.value) kept.value = hash_bytes(*record.value);
       if (batch.is_transactional()) kept.transaction = batch.producer_id;
+      if (!record.value) kept.delete_horizon = batch.delete_horizon();
       kept.timestamp_ms = record.timestamp;
       kept.uid = workload::uid_of(record).value_or(kNoUid);
     }
@@ -290,7 +295,7 @@ class Compaction final : public CheckerOf<Compaction> {
     return least;
   }
   // What a cleaner must leave for a while: records for min.compaction.lag.ms, and markers until
-  // their delete horizon.
+  // their delete horizon. A tombstone whose horizon moves may stay for ever.
   void check_ages(const ClusterState& state, const world::World& world, const log::Log& log,
                   const note::SegmentCompacted& one, const CleanedSegments& cleaned,
                   const ClusterState::At& at, Findings& findings) {
@@ -299,6 +304,13 @@ class Compaction final : public CheckerOf<Compaction> {
       if (horizon && *horizon <= now_ms) continue;
       return tell(one, at, findings, "markers that stay for delete.retention.ms",
                   fmt::format("the marker at offset {} was removed before that", offset.value()));
+    }
+    for (const auto& [offset, record] : cleaned.before) {
+      const auto kept = record.delete_horizon ? cleaned.after.find(offset) : cleaned.after.end();
+      if (kept == cleaned.after.end() || kept->second.delete_horizon == record.delete_horizon)
+        continue;
+      return tell(one, at, findings, "tombstones that keep their delete horizon",
+                  fmt::format("another one for the tombstone at offset {}", offset.value()));
     }
     const server::ServerNode& server = *server_at(world, at.node);
     const metadata::Topic* topic = server.image()->topic(one.partition.topic);
@@ -409,7 +421,7 @@ class Compaction final : public CheckerOf<Compaction> {
     check_ages(state, world, log, one, cleaned, at, findings);
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
-      if (old == before.end() || old->second != record) {
+      if (old == before.end() || !is_same_record(old->second, record)) {
         tell(one, at, findings, "only records that were there before",
              fmt::format("a different record at offset {}", offset.value()));
         return;

@@ -26,19 +26,27 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
   [[nodiscard]] Property property() const override { return kLogMatchesFiles; }
   [[nodiscard]] NoteSet interests() const override {
     return NoteSet::of<note::ReplicaOpened, note::Truncated, note::LogStartMoved,
-                       note::SegmentCompacted>();
+                       note::SegmentCompacted, note::SegmentDeleted, note::FaultBegan>();
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
     Broker& broker = brokers_[at.node];
+    if (const auto* fault = note.get_if<note::FaultBegan>())
+      broker.disk_failed |=
+          static_cast<world::FaultKind>(fault->kind) == world::FaultKind::kDiskError;
+    if (const auto* deleted = note.get_if<note::SegmentDeleted>())
+      broker.just_opened.erase(deleted->partition);
     const auto mark = [&broker](const auto* changed) {
       if (changed == nullptr || changed->partition == kMetadataPartition) return;
       broker.logs.insert(changed->partition);
       broker.changed.insert(changed->partition);
       broker.ends.erase(changed->partition);
+      broker.just_opened.erase(changed->partition);
     };
     mark(note.get_if<note::ReplicaOpened>()), mark(note.get_if<note::Truncated>());
     mark(note.get_if<note::LogStartMoved>()), mark(note.get_if<note::SegmentCompacted>());
+    if (const auto* opened = note.get_if<note::ReplicaOpened>(); opened && !broker.disk_failed)
+      broker.just_opened.insert(opened->partition);
     if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
       Offset& end = broker.compacted[compacted->partition];
       end = std::max(end, compacted->next);
@@ -58,7 +66,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       const auto next = broker.logs.upper_bound(broker.last_synced);
       broker.last_synced = next == broker.logs.end() ? *broker.logs.begin() : *next;
       if (const replica::Partition* replica = step.replica(broker.last_synced))
-        check_synced(step, *replica, broker, findings);
+        check_appends(step, *replica, broker, findings);
     }
     for (std::size_t i = 0; i < kLogsMax && !broker.changed.empty(); ++i) {
       auto next = broker.changed.upper_bound(broker.last);
@@ -69,6 +77,8 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       if (replica == nullptr) continue;
       check_segments(step, replica->log(), findings);
       check_checkpoints(step, replica->log(), broker.compacted[broker.last], findings);
+      if (broker.just_opened.erase(broker.last) > 0 && !broker.disk_failed)
+        check_leftovers(step, replica->log(), findings);
     }
   }
   // The hash by which other properties know a batch leaves out what a leader may change in it.
@@ -95,11 +105,19 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
   }
 
  private:
+  struct End {
+    LeaderEpoch epoch;
+    Offset offset;
+    Offset segment;  // the active one
+    std::int64_t bytes = 0, max_timestamp_ms = 0;
+  };
   struct Broker {
     std::set<PartitionRef> logs, changed;
+    std::set<PartitionRef> just_opened;        // no segment was removed since
+    bool disk_failed = false;                  // ever; then it may have failed to remove a file
     std::map<PartitionRef, Offset> compacted;  // the end of what its cleaner has rewritten
     PartitionRef last, last_synced;            // that were compared
-    std::map<PartitionRef, std::pair<LeaderEpoch, Offset>> ends;  // of leaders, in an earlier audit
+    std::map<PartitionRef, End> ends;          // of leaders, in an earlier audit
     metadata::Image::Configs configs;
   };
   struct Difference {
@@ -138,20 +156,62 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     }
   }
 
-  // flush.messages takes effect with a leader's next append.
-  static void check_synced(const ServerStep& step, const replica::Partition& replica,
-                           Broker& broker, Findings& findings) {
+  // These configs take effect with a leader's next append.
+  static void check_appends(const ServerStep& step, const replica::Partition& replica,
+                            Broker& broker, Findings& findings) {
     const log::Log& log = replica.log();
-    const std::int64_t most = log.identity().config->flush_messages;
-    if (most == INT64_MAX || replica.leader() == nullptr || !replica.leader_epoch()) return;
-    const std::pair now(*replica.leader_epoch(), log.pending_end());
-    auto& before = broker.ends.try_emplace(replica.ref(), now).first->second;
-    if (before.first != now.first) before = now;
-    if (log.log_end() <= before.second || log.log_end() - log.synced_end() < most) return;
-    tell(kLogMatchesFiles, step, replica.ref(), findings,
-         {fmt::format("the leader of {} has not synced its records", name_of(replica.ref())),
-          fmt::format("fewer than flush.messages={} unsynced records", most),
-          fmt::format("{}", log.log_end() - log.synced_end())});
+    if (replica.leader() == nullptr || !replica.leader_epoch() || !log.ready()) return;
+    const log::Config& config = *log.identity().config;
+    const log::Segment& active = log.segments().active();
+    const End now{*replica.leader_epoch(), log.pending_end(), active.base, active.size,
+                  active.max_timestamp_ms};
+    End& before = broker.ends.try_emplace(replica.ref(), now).first->second;
+    if (before.epoch != now.epoch) before = now;
+    if (log.log_end() <= before.offset) return;
+    const auto wrong = [&](std::string_view lacks, std::string expected, std::int64_t seen) {
+      tell(kLogMatchesFiles, step, replica.ref(), findings,
+           {fmt::format("the leader of {} has not {}", name_of(replica.ref()), lacks),
+            std::move(expected), std::to_string(seen)});
+    };
+    if (log.log_end() - log.synced_end() >= config.flush_messages)
+      return wrong(
+          "synced its records",
+          fmt::format("fewer than flush.messages={} unsynced records", config.flush_messages),
+          log.log_end() - log.synced_end());
+    const bool same = now.segment == before.segment;
+    if (same && before.bytes > 0 &&
+        now.bytes > std::max<std::int64_t>(before.bytes, config.segment_bytes))
+      return wrong("rolled its segment", fmt::format("at most {} bytes", config.segment_bytes),
+                   now.bytes);
+    const std::int64_t first_ms = active.first_timestamp_ms.value_or(-1);
+    const std::int64_t span_ms =
+        std::min(config.segment_ms, config.compacted ? config.max_compaction_lag_ms : INT64_MAX);
+    if (first_ms >= 0 && (!same || now.max_timestamp_ms > before.max_timestamp_ms) &&
+        now.max_timestamp_ms > first_ms && now.max_timestamp_ms - first_ms > span_ms)
+      wrong("rolled its segment",
+            fmt::format(
+                "at most {} ms after its first batch, by segment.ms and max.compaction.lag.ms",
+                span_ms),
+            now.max_timestamp_ms - first_ms);
+  }
+
+  // No later task removes what recovery leaves, so the disk fills.
+  static void check_leftovers(const ServerStep& step, const log::Log& log, Findings& findings) {
+    if (!log.ready() || !step.world.disk_idle(step.at.node)) return;
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const std::string& directory = log.identity().directory;
+    for (const std::string* name = files.name_after(directory, ""); name != nullptr;
+         name = files.name_after(directory, *name)) {
+      const auto file = log::parse_offset_name(*name);
+      const bool orphan = file &&
+                          (file->suffix == log::kLogSuffix || log::is_index_suffix(file->suffix)) &&
+                          log.segments()[log.segments().find(file->base)].base != file->base;
+      if (!orphan && !name->ends_with(log::kDeletedSuffix)) continue;
+      return tell(
+          kLogMatchesFiles, step, log.identity().partition, findings,
+          {fmt::format("the recovery of {} left a file behind", name_of(log.identity().partition)),
+           "only the files of its segments", *name});
+    }
   }
 
   // A wrong checkpoint does harm only after a restart, or in a later pass of the cleaner.

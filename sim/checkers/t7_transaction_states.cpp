@@ -286,8 +286,10 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     return {ProducerId(message.producer_id), ProducerEpoch(message.producer_epoch)};
   }
   static bool succeeds(const txn::Producer& former, const txn::Producer& next) {
-    return former.id == next.id ? next.epoch.value() == former.epoch.value() + 1
-                                : former.epoch >= txn::kLastEpoch;
+    // The epoch after the last one is kept for markers.
+    return former.epoch >= txn::kLastEpoch
+               ? next.id != former.id
+               : next.id == former.id && next.epoch.value() == former.epoch.value() + 1;
   }
   void check_init(const Exchange& e, const std::string& name, Findings& findings) {
     const auto& told = protocol::as<protocol::InitProducerIdResponse>(*e.response);
