@@ -44,7 +44,10 @@ void Deliveries::add(const Range& range, Source source, Identity identity) {
       span = spans_.emplace_hint(span, Key(range.epoch, at), Span{next, source});
     } else {
       Span& known = span->second;
-      const bool handed_over = identity == Identity::kMember && known.source.id != source.id;
+      const bool handed_over =
+          identity == Identity::kMember
+              ? known.source.id != source.id
+              : identity == Identity::kSureAfterChange && known.source.client != source.client;
       const bool changed = handed_over || known.source.changes != source.changes;
       const bool sure = handed_over || known.source.id == source.id ||
                         identity == Identity::kSure ||

@@ -25,6 +25,7 @@ class Deliveries {
   struct Source {
     std::uint32_t id = 0;
     std::uint32_t changes = 0;  // rebalances and leader changes so far
+    std::uint32_t client = 0;
     bool operator==(const Source&) const = default;
   };
   // Records that were delivered again: each further time counts.

@@ -332,7 +332,7 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   Reading& reading = partition.readings[delivery.reader];
   const std::uint32_t changes =
       partition.leader_changes + delivery.rebalances.value_or(readers_[delivery.reader].rebalances);
-  reading.deliveries.add(range, {delivery.source, changes}, delivery.identity);
+  reading.deliveries.add(range, {delivery.source, changes, delivery.client}, delivery.identity);
   if (delivery.client >= deliveries_.size()) deliveries_.resize(delivery.client + 1);
   ++deliveries_[delivery.client];
   if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;

@@ -58,7 +58,8 @@ void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& 
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
       fetch ? std::max(protocol::as<protocol::FetchRequest>(request).max_wait_ms, 0) : 0);
-  peers_[client.node].lines.at(line).asked.push_back({entry, run_.world().now() + held, fetch});
+  peers_[client.node].lines.at(line).asked.push_back(
+      {entry, run_.world().now() + held, static_cast<protocol::ApiKey>(request.api_key())});
 }
 
 void WireFeed::answered(Ledger::Line line, const Message& request, const Message& response) {
@@ -362,7 +363,7 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
       });
   for (const auto& [id, line] : peer.lines) {
     if (!linked && run_.world().paused(line.broker) && !line.asked.empty() &&
-        !line.asked.front().fetch)
+        line.asked.front().api != protocol::ApiKey::kFetch)
       return {.kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker)};
   }
   if (writing != peer.writing.end() && writing->second.interrupted)
@@ -376,12 +377,21 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
 client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const {
   for (const auto& [id, line] : peers_.at(client).lines) {
     const std::optional<protocol::ErrorCode> error = reads_.fetches(id, ref);
-    const auto is_fetch = [](const Asked& asked) { return asked.fetch; };
+    const auto is_fetch = [](const Asked& asked) { return asked.api == protocol::ApiKey::kFetch; };
     if (!error || std::none_of(line.asked.begin(), line.asked.end(), is_fetch)) continue;
     return {
         .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
   }
   if (cannot_connect(client, ref)) return connecting(ref);
+  constexpr auto kCoordinator = client::Blocker::Role::kGroupCoordinator;
+  if (reads_.was_unstable(client, ref))
+    return {.role = kCoordinator, .error = protocol::ErrorCode::kUnstableOffsetCommit};
+  for (const auto& [id, line] : peers_.at(client).lines) {
+    if (std::ranges::count(line.asked, protocol::ApiKey::kOffsetFetch, &Asked::api) > 0)
+      return {.kind = BlockerKind::kResponse,
+              .role = kCoordinator,
+              .node = run_.world().node_id(line.broker)};
+  }
   return {.error = reads_.last_error(client, ref)};
 }
 

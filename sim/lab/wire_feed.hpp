@@ -61,7 +61,7 @@ class WireFeed final : public run::RealClients {
   struct Asked {
     Ledger::Entry entry;
     Instant due;  // the response, from a broker that takes no time
-    bool fetch = false;
+    protocol::ApiKey api;
   };
   struct Line {
     NodeIndex broker;

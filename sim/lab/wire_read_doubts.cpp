@@ -25,6 +25,9 @@ void ReadDoubts::line_closed(Ledger::Line line) {
   if (const auto leave = leaves_.extract(line);
       leave && now - leave.mapped().second <= history::kStall)
     --polling_.at(leave.mapped().first).hangs;
+  for (const auto& [start, asking] : asking_) {
+    if (asking.unanswered == line) start_answered(start.first, start.second);
+  }
   for (auto& [source, lines] : positions_) {
     if (const auto own = lines.extract(line))
       raise(overtaken_, {source.client, source.partition}, own.mapped().behind_at(now));
@@ -33,8 +36,8 @@ void ReadDoubts::line_closed(Ledger::Line line) {
 
 void ReadDoubts::disconnected(NodeIndex client) {
   contacts_.erase(client);
-  for (auto* since : {&refused_, &leaderless_})
-    std::erase_if(*since, [client](const auto& one) { return one.first.first == client; });
+  const auto is_own = [client](const auto& one) { return one.first.first == client; };
+  std::erase_if(asking_, is_own), std::erase_if(leaderless_, is_own);
   for (const history::ReaderId group : std::exchange(joined_[client], {})) closed(client, group);
 }
 
@@ -153,6 +156,7 @@ void ReadDoubts::requested(NodeIndex client, const Message& request) {
   if (api != kMetadata && api != kFindCoordinator) return;
   const protocol::TouchedResources touched = protocol::touched_by(request);
   own.consumer = own.consumer || !touched.groups.empty();
+  if (own.consumer) consumers_.insert(client);
   for (const protocol::TouchedTopic& one : touched.topics) own.topics.insert(one.topic);
 }
 
@@ -200,14 +204,38 @@ void ReadDoubts::subscribed(history::ReaderId group, const std::set<std::string>
   }
 }
 
-void ReadDoubts::offset_listed(NodeIndex client, PartitionRef ref, protocol::ErrorCode error) {
-  const auto first = refused_.try_emplace({client, ref}, run_.world().now()).first;
+void ReadDoubts::start_asked(Ledger::Line line, NodeIndex client, PartitionRef ref) {
+  const auto [asking, first] = asking_.try_emplace({client, ref}, Asking{run_.world().now()});
+  asking->second = {asking->second.since, line, !first};
+}
+
+void ReadDoubts::start_answered(NodeIndex client, PartitionRef ref) {
+  const auto found = asking_.find({client, ref});
+  if (found == asking_.end()) return;
+  Asking& asking = found->second;
+  asking.unanswered.reset();
   if (run_.history().partitions().at(ref).end > Offset(0))
-    raise(late_starts_, first->first, run_.world().now() - first->second);
-  if (error == protocol::ErrorCode::kNone) refused_.erase(first);
+    raise(asking.repeated ? late_starts_ : late_answers_, found->first,
+          run_.world().now() - asking.since);
+}
+
+ReadDoubts::ByTopic ReadDoubts::late_starts() const {
+  ReadDoubts now = *this;
+  for (const auto& [start, asking] : asking_) {
+    if (asking.unanswered) now.start_answered(start.first, start.second);
+  }
+  std::erase_if(now.late_answers_,
+                [this](const auto& one) { return !consumers_.contains(one.first.first); });
+  ByTopic& late = now.late_starts_;
+  for (const ByTopic* more : {&now.late_answers_, &now.never_started_}) {
+    for (const auto& [of, time] : *more) late[of] = std::max(late[of], time);
+  }
+  return late;
 }
 
 void ReadDoubts::first_fetch(NodeIndex client, PartitionRef ref, Offset offset) {
+  consumers_.insert(client);
+  start_known(client, ref);
   if (offset >= run_.history().partitions().at(ref).end) return;
   started({client, ref}, timestamps_.recent_outage(client, ref, timestamps_.started(client)));
 }
@@ -243,8 +271,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
     return attended_.contains(reader) && attended_.at(reader).back().to != kNever &&
            (group == nullptr || group->members == 0);
   });
-  ByTopic late = late_starts_, overtaken = overtaken_;
-  for (const auto& [of, time] : never_started_) late[of] = std::max(late[of], time);
+  ByTopic overtaken = overtaken_;
   for (const auto& [source, lines] : positions_) {
     for (const auto& [line, own] : lines)
       raise(overtaken, {source.client, source.partition}, own.behind_at(run_.world().now()));
@@ -259,7 +286,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
                                 advice_on_shared_id(run_, id))));
     }
   };
-  add(late,
+  add(late_starts(),
       "{} could not begin to read {} for up to {} s; the time without reads leaves that out, "
       "because the wire does not show when it started");
   add(overtaken,

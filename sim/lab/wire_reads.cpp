@@ -10,6 +10,7 @@
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
 #include "engine/protocol/touched.hpp"
 #include "sim/observers/skip_reason.hpp"
@@ -45,6 +46,8 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
   connected_since_.try_emplace(client.node, run_.world().now());
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, broker, as<protocol::FetchRequest>(request));
+  for (const PartitionRef ref : starts_in(client, request))
+    doubts_.start_asked(line, client.node, ref);
   offsets_requested(client, request);
   hear_search(client, request);
   hear_membership(line, client, request);
@@ -52,6 +55,8 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
 
 void WireReads::answered(Ledger::Line line, const Client& client, const Message& request,
                          const Message& response) {
+  for (const PartitionRef ref : starts_in(client, request))
+    doubts_.start_answered(client.node, ref);
   if (is<protocol::FetchResponse>(response)) {
     deliver(line, client, as<protocol::FetchResponse>(response));
   } else if (is<protocol::ListOffsetsResponse>(response)) {
@@ -285,6 +290,17 @@ bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
   return reading == nullptr || !reading->wanted;
 }
 
+std::vector<PartitionRef> WireReads::starts_in(const Client& client, const Message& request) {
+  std::vector<PartitionRef> out;
+  if (!is<protocol::ListOffsetsRequest>(request) && !is<protocol::OffsetFetchRequest>(request))
+    return out;
+  for (const protocol::TouchedTopic& one : protocol::touched_by(request).topics) {
+    const auto ref = one.partition ? known(one.topic, one.id, *one.partition) : std::nullopt;
+    if (ref && is_new_to(client, *ref)) out.push_back(*ref);
+  }
+  return out;
+}
+
 void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsResponse& response) {
   for (const auto& topic : response.topics) {
     for (const auto& one : topic.partitions) {
@@ -292,7 +308,8 @@ void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsRes
       if (ref) interrupted_.erase({client.node, *ref});
       if (ref && one.error_code == protocol::ErrorCode::kNone && one.offset >= 0)
         listed_[client.node][*ref].insert(Offset(one.offset));
-      if (ref && is_new_to(client, *ref)) doubts_.offset_listed(client.node, *ref, one.error_code);
+      if (ref && one.error_code == protocol::ErrorCode::kNone)
+        doubts_.start_known(client.node, *ref);
     }
   }
 }

@@ -49,6 +49,7 @@ class WireReads {
     return fetches_.contains(line) && fetches_.at(line).contains(ref);
   }
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
+  [[nodiscard]] bool was_unstable(NodeIndex client, PartitionRef ref) const;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
@@ -99,6 +100,7 @@ class WireReads {
     std::optional<Offset> committed;  // negative: its group has none
     std::string group;
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
+    bool unstable = false;  // the last answer about the committed offset
 
     [[nodiscard]] bool resumes_at(Offset offset) const {
       return committed && (committed == offset || *committed < Offset(0));
@@ -136,6 +138,8 @@ class WireReads {
                        const Message& response);
   // Whether nothing in the history shows yet that the client wants the partition.
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
+  // The partitions whose offsets the request asks for, and that its client does not read yet.
+  std::vector<PartitionRef> starts_in(const Client& client, const Message& request);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
   void resume_membership(const Client& client, PartitionRef ref, Offset to);
   [[nodiscard]] bool is_empty_group(history::ReaderId reader) const;

@@ -40,14 +40,22 @@ void WireReads::hear_offsets(const Client& client, const std::string& group, con
   for (const auto& topic : topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
-      interrupted_.erase({client.node, *ref});
+      if (!ref) continue;
       Hint& hint = hints_[{client.node, *ref}];
+      hint.unstable = one.error_code == protocol::ErrorCode::kUnstableOffsetCommit;
+      if (one.error_code != protocol::ErrorCode::kNone) continue;
+      interrupted_.erase({client.node, *ref});
+      doubts_.start_known(client.node, *ref);
       hint.committed = Offset(one.committed_offset);
       hint.group = group;
       confirm(group, *ref, *hint.committed);
     }
   }
+}
+
+bool WireReads::was_unstable(NodeIndex client, PartitionRef ref) const {
+  const auto hint = hints_.find({client, ref});
+  return hint != hints_.end() && hint->second.unstable;
 }
 
 // A commit without a generation comes from a consumer that uses assign(), from its transactional

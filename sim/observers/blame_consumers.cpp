@@ -6,6 +6,7 @@
 #include "engine/replica/partition.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
+#include "sim/workload/copier_application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 #include "sim/workload/relay_application.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -147,6 +148,13 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   }
   if (!reader.joins) return cause;
   if (owner && works_meanwhile(*owner, history_.reading(id, ref), cause)) cause = {Why::kBusy};
+  if (const auto* copier =
+          owner && !withholds(cause, *owner)
+              ? dynamic_cast<const workload::CopierApplication*>(scene_.world.application(*owner))
+              : nullptr;
+      copier != nullptr && copier->output_error() != ErrorCode::kNone &&
+      !protocol::is_retriable(copier->output_error()))
+    return in_step({Why::kRefused, {}, {}, copier->output_error()}, Cause::Step::kTransaction);
   if (owner && cause.why == Why::kBusy && stopped_polling(*owner))
     cause = of_takeover(reader, *owner, partition);
   if (cause.why == Why::kMemberStopped) return with_size_limit(cause, *cause.node);
@@ -171,8 +179,12 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   const history::Reader& reader = history_.readers()[id];
   const workload::Application* application = scene_.world.application(client);
   if (application == nullptr) {
-    const Cause cause =
-        of_fetch(id, {client, real_->read_blocker(client, partition.ref), &partition});
+    Request request{client, real_->read_blocker(client, partition.ref), &partition};
+    if (request.blocker.role != client::Blocker::Role::kLeader) {
+      if (const Cause cause = of_assigned(id, request); cause.why != Why::kUnknown) return cause;
+      request.blocker = {};
+    }
+    const Cause cause = of_fetch(id, request);
     if (cause.why != Why::kNoFetch) return cause;
     const auto commit = history_.commit_waiters().find(
         {history::Committer::Kind::kOffsets, client.value(), reader.group});

@@ -471,7 +471,20 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
                        [](const auto& a, const auto& b) { return a.second < b.second; });
   const auto known =
       oldest == ledger.open.end() ? clues_.producers.end() : clues_.producers.find(oldest->first);
-  if (known == clues_.producers.end()) return {why};
+  if (known == clues_.producers.end()) {
+    // A real producer's transactional id is known from its requests.
+    for (const auto& [who, waiter] : history_.commit_waiters()) {
+      if (who.kind != history::Committer::Kind::kTransactions || oldest == ledger.open.end())
+        continue;
+      const PartitionState* state = home(txn::kStateTopic, who.key);
+      const txn::Shard* shard =
+          shard_at(scene_.world, state ? leader_of(*state) : std::nullopt, state);
+      const txn::Shard::Entry* entry = shard == nullptr ? nullptr : shard->find(who.key);
+      if (entry != nullptr && entry->stored && entry->stored->producer.id == oldest->first)
+        return failing_markers(who.key, &partition).value_or(Cause{why});
+    }
+    return {why};
+  }
   const Clues::Producer& producer = known->second;
   Cause cause{why, producer.node};
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;

@@ -20,6 +20,14 @@ history::Skip missing_offset(const checkers::ClusterState& state, const history:
                                                                : history::Skip::kNoCommittedOffset;
 }
 
+bool is_superseded(const checkers::ClusterState& state, world::NodeIndex member, PartitionRef ref) {
+  const checkers::GroupState* group = state.groups().group_of(member);
+  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
+  const checkers::Owner* own = shared == nullptr ? nullptr : shared->owner(member);
+  return own != nullptr && own != &shared->owners.back() &&
+         own->assigned_in < shared->owners.back().assigned_in;
+}
+
 history::Skip reason_for(const note::PositionReset& reset, const checkers::ClusterState& state,
                          history::Skip missing, bool without_offset) {
   using history::Skip;

@@ -17,4 +17,9 @@ namespace logarium::run {
                                        const checkers::ClusterState& state, history::Skip missing,
                                        bool without_offset);
 
+// Whether the member still holds a partition that its group has given to another one. Its position
+// is not that of the group then.
+[[nodiscard]] bool is_superseded(const checkers::ClusterState& state, world::NodeIndex member,
+                                 PartitionRef ref);
+
 }  // namespace logarium::run

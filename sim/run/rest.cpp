@@ -408,7 +408,8 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   if (missing_.empty() && unsettled_until_ > world.now()) {
     missing_ = "leaders or ISRs changed recently";
   }
-  if (missing_.empty() && awaits_commit(world, driver, busy_until_))
+  if (missing_.empty() &&
+      (awaits_commit(world, driver, busy_until_) || awaits_commit(world, driver, lagging_until_)))
     missing_ = "an automatic commit is still to come";
   if (missing_.empty() && !confirms) missing_ = commits_missing(world, driver, history);
   if (missing_.empty()) missing_ = chatter_.text();

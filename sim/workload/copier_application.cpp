@@ -58,6 +58,7 @@ void CopierApplication::on_answer(const Now& now, CommandId id, const CommandRes
   if (const auto* sent = dynamic_cast<const client::ProduceResult*>(result.get())) {
     remember(*sent, now.monotonic, history_);
     output_failed_ = output_failed_ || sent->error != client::ErrorCode::kNone;
+    if (sent->error != protocol::ErrorCode::kNone) output_error_ = sent->error;
     const bool last = stage_ == Stage::kSending && history_.unended() == 0;
     if (last && !stopped) outputs_ended(now.monotonic, out);
   } else if (const auto* called = dynamic_cast<const client::TransactResult*>(result.get())) {
@@ -140,6 +141,7 @@ void CopierApplication::outputs_ended(Instant now, Calls& out) {
   if (transactor_) return send_offsets(out);
   stage_ = Stage::kReading;
   if (!output_failed_ || copier_.guarantee == Guarantee::kAtMostOnce) {
+    output_error_ = protocol::ErrorCode::kNone;
     return GroupConsumerApplication::processed(now, out);
   }
   rewind(Back::kToPoll, out);

@@ -49,6 +49,11 @@ class CopierApplication final : public GroupConsumerApplication {
   [[nodiscard]] const CopyHistory* copy_history() const override { return &copies_; }
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
+  // The error for which it reads the same inputs again, without transactions.
+  [[nodiscard]] protocol::ErrorCode output_error() const {
+    return copier_.guarantee == Guarantee::kAtLeastOnce ? output_error_
+                                                        : protocol::ErrorCode::kNone;
+  }
 
  private:
   enum class Stage : std::uint8_t { kReading, kWorking, kSending, kEnding, kBroken, kInitialising };
@@ -81,6 +86,7 @@ class CopierApplication final : public GroupConsumerApplication {
   std::map<TopicPartition, InputRange> ranges_;
   client::GroupMetadata membership_;
   bool output_failed_ = false;
+  protocol::ErrorCode output_error_ = protocol::ErrorCode::kNone;  // since it last made progress
 };
 
 }  // namespace logarium::workload

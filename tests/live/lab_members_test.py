@@ -112,5 +112,23 @@ def test_a_rebalance_waits_for_a_member_that_has_died():
         worker.close()
 
 
+def test_a_member_that_was_expelled_gets_the_records_of_its_successor():
+    with Lab() as lab:
+        place(lab, range(2))
+        zombie = member(lab, 'zombie', heartbeat_interval_ms=20000, **MANUAL)
+        read(zombie, 2)
+        zombie.commit(asynchronous=False)
+        lab.fault({'expire': 'client(zombie)'})
+        heir = member(lab, 'heir', **MANUAL)
+        eventually(lambda: not heir.poll(0.1) and heir.assignment(), 'an assignment')
+        time.sleep(1)
+        place(lab, range(2, 7))
+        same(read(zombie, 5), read(heir, 5))
+        counts = lab.judge()['counts']
+        same((counts['delivered twice'], counts['possibly delivered twice']), (5, 0))
+        zombie.close()
+        heir.close()
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -1,10 +1,11 @@
 """Clients that start during an outage, and those that start after it."""
 
 import sys
+import threading
 import time
 
 import labs
-from lab_history_test import config, confluent_kafka, member, place
+from lab_history_test import config, confluent_kafka, member, place, read
 from lab_restarts_test import COMMITS, LOOP, WRITES, refuse, send
 from labs import Lab, check, same, says, with_each
 from serving import PATIENCE_S, eventually
@@ -56,6 +57,81 @@ def test_a_consumer_starts_without_metadata(how):
         verdict = within(lab, READS, 2)
         check(not verdict['as_expected'], verdict['report'])
         says(verdict['report'], 'could not begin to read')
+
+
+def hinder_start(lab, how):
+    """For 5 s no consumer of the group billing learns where to begin."""
+    if how == 'refused':
+        lab.fault(refuse('OffsetFetch', 'COORDINATOR_LOAD_IN_PROGRESS') | {'for': '5s'})
+    elif how == 'pending':
+        worker = confluent_kafka.Producer(config(lab, 'worker', transactional_id='worker'))
+        worker.init_transactions(PATIENCE_S)
+        worker.begin_transaction()
+        of_group = confluent_kafka.Consumer(config(lab, 'worker', group_id='billing'))
+        worker.send_offsets_to_transaction([confluent_kafka.TopicPartition('orders', 0, 1)],
+                                           of_group.consumer_group_metadata())
+        of_group.close()
+        threading.Timer(5, worker.abort_transaction).start()
+    elif how is not None:
+        lab.fault({'latency': {'api': how, 'by': '5s', 'count': 1}})
+
+
+def assigned(lab):
+    billing = confluent_kafka.Consumer(
+        config(lab, 'billing', group_id='billing', auto_offset_reset='earliest'))
+    billing.assign([confluent_kafka.TopicPartition('orders', 0)])
+    return billing
+
+
+@with_each('refused', 'pending', 'OffsetFetch', 'ListOffsets', None)
+def test_a_consumer_without_a_membership_waits_for_its_first_offset(how):
+    with Lab() as lab:
+        place(lab, range(3))
+        hinder_start(lab, how)
+        billing = assigned(lab)
+        read(billing, 3)
+        billing.close()
+        same(within(lab, READS, 3)['verdict'], 'inconclusive' if how else 'pass')
+        same(within(lab, READS, 300)['verdict'], 'pass')
+
+
+def test_it_still_waits_at_the_verdict():
+    with Lab() as lab:
+        place(lab, range(3))
+        lab.fault({'latency': {'api': 'OffsetFetch', 'by': '50s'}})
+        billing = assigned(lab)
+        same(billing.poll(5), None)
+        says(lab.judge()['report'], 'billing could not begin to read orders')
+        billing.close()
+
+
+@with_each(('pending', 'pending offsets'), ('OffsetFetch', 'slow network'))
+def test_the_cause_of_a_members_wait_for_its_first_offset(case):
+    with Lab() as lab:
+        place(lab, range(3))
+        hinder_start(lab, case[0])
+        billing = member(lab, auto_offset_reset='earliest')
+        read(billing, 3)
+        billing.close()
+        same(lab.judge()['availability']['without_reads'][0]['why'], case[1])
+
+
+def test_a_reader_waits_for_the_markers_of_a_real_producer():
+    with Lab('--topic', 'orders') as lab:
+        billing = member(lab, auto_offset_reset='earliest')
+        eventually(lambda: not billing.poll(0.1) and billing.assignment(), 'an assignment')
+        transaction(lab)
+        eventually(lambda: billing.poll(0.1), 'a record')
+        worker = confluent_kafka.Producer(config(lab, 'worker', transactional_id='worker'))
+        worker.init_transactions(PATIENCE_S)
+        worker.begin_transaction()
+        worker.produce('orders', 'goods')
+        worker.flush(PATIENCE_S)
+        lab.fault({'filter': {'api': 'WriteTxnMarkers', 'messages': 'request'}, 'for': '5s'})
+        worker.commit_transaction(PATIENCE_S)
+        eventually(lambda: billing.poll(0.1), 'a record')
+        billing.close()
+        same(lab.judge()['availability']['without_reads'][0]['why'], 'markers not written')
 
 
 def test_a_new_producer_lingers_after_an_outage():

@@ -41,6 +41,20 @@ class Settings(unittest.TestCase):
         self.assertIn('overriding', notes('--set', 'min.insync.replicas=1', budget='keep',
                                           clients=[WRITER, member()]))
 
+    def test_a_created_topic_does_not_take_the_defaults_of_the_brokers(self):
+        def said(**topic):
+            return notes(cluster={'config': {'num.partitions': 6}},
+                         faults=[{'at': '1s', 'create topic': {'name': 'new', **topic}}])
+        self.assertIn('no effect on "create topic"', said())
+        self.assertNotIn('no effect on "create topic"', said(partitions=6))
+
+    def test_a_slow_client_processes_as_fast_as_before(self):
+        def said(target):
+            return notes(clients=[WRITER, member(processing={'per poll': '1s'})],
+                         faults=[{'at': '1s', 'for': '2s', 'slow node': target}])
+        self.assertIn('no effect on its "processing"', said('members(g)'))
+        self.assertNotIn('"processing"', said('broker(1)'))
+
     def test_keys_that_nothing_uses(self):
         config = {'num.partitions': 6, 'auto.create.topics.enable': False}
         self.assertIn('num.partitions has no effect', notes(cluster={'config': config}))

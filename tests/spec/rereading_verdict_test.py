@@ -5,16 +5,17 @@ $LOGARIUM."""
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import Case, copier, member, producer, reader_in, run
+from verdict_test import COMMITTED, Case, copier, member, producer, reader_in, run
 
 COMPACTED = {'cleanup.policy': 'compact', 'segment.ms': 1000, 'min.cleanable.dirty.ratio': '0.01'}
+AUDITOR = {'consumer': {'assign': 'out', 'config': COMMITTED}}
 SLOW = {'per poll': '3s'}
 
 
 def crash_of(reader, config):
     return run(cluster={'config': {'log.cleaner.backoff.ms': 500}}, duration='70s',
                topics=[{'name': 't', 'config': config}, {'name': 'out'}],
-               clients=[producer(rate='10/s', keys={'uniform': [0, 3]}), reader],
+               clients=[producer(rate='10/s', keys={'uniform': [0, 3]}), reader, AUDITOR],
                faults=[fault(11, 'crash', 'members(g)', 20)])
 
 
@@ -25,8 +26,11 @@ class CompactedBeforeTheSecondRead(Case):
         self.assertEqual(reader['delivered'] + reader['compacted'], reader['acknowledged'])
 
     def test_it_is_no_lost_input_of_a_copier(self):
-        case = {'group': 'g', 'from': 't', 'processing': SLOW, 'guarantee': 'at least once'}
-        self.assertEqual(crash_of(copier(**case), COMPACTED)['counts']['inputs lost'], 0)
+        def lost(**how):
+            reader = copier(**{'group': 'g', 'from': 't'}, processing=SLOW, **how)
+            return crash_of(reader, COMPACTED)['counts']['inputs lost']
+        self.assertEqual(lost(rewind=False), 0)
+        self.assertGreater(lost(guarantee='at most once'), 0)
 
     def test_what_it_had_committed_is_never_processed(self):
         for config in COMPACTED, {}:
@@ -34,7 +38,48 @@ class CompactedBeforeTheSecondRead(Case):
             self.assertGreater(reader_in(result)['never_processed'], 0, config)
 
 
+class Zombies(Case):
+    """A copier wakes up after its group has gone on, and goes back to its last poll."""
+
+    def counts(self, seed, pause, chaos, rate, **more):
+        twins = copier(**{'name': 'k', 'group': 'k', 'from': 't', 'to': 'o', 'count': 2}, **more)
+        return run('--seed', str(seed), cluster={'config': {'log.cleaner.backoff.ms': 500}},
+                   topics=[{'name': 't', 'partitions': 2, 'config': COMPACTED}, {'name': 'o'}],
+                   clients=[producer(rate=rate, keys={'uniform': [0, 9]}), twins], faults=[pause],
+                   phases=[{'chaos': chaos}, {'heal': 'all'}, {'quiesce': '60s'}])['counts']
+
+    def test_what_the_group_has_passed_is_not_pending_again(self):
+        newer = {'consumer config': {'group.protocol': 'consumer'}}
+        for seed in range(1, 7):
+            counts = self.counts(seed, fault(12, 'pause', 'client(k-1)', 58), '70s', '100/s', **newer)
+            self.assertEqual((counts['undelivered'], counts['lag']), (0, 0), seed)
+
+    def test_the_new_owner_skips_nothing_when_it_seeks(self):
+        quick = {'consumer config': {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000}}
+        for seed in range(1, 16):
+            counts = self.counts(seed, fault(10, 'pause', 'client(k-1)', 15), '40s', '30/s',
+                                 aborts='20%', **quick)
+            self.assertEqual((counts['skipped'], counts['inputs lost']), (0, 0), seed)
+
+
+class RefusedOutputs(Case):
+    def test_a_copier_that_reads_the_same_inputs_again_waits_for_that_error(self):
+        reader = copier(**{'from': 't', 'guarantee': 'at least once'})
+        result = run(topics=[{'name': 't'}, {'name': 'out', 'config': COMPACTED}],
+                     phases=[{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': '5s'}],
+                     clients=[producer(), reader])
+        wait = result['availability']['without_reads'][0]
+        self.assertEqual(wait['causes'][0].get('error'), 'INVALID_RECORD', wait)
+
+
 class LateReaders(Case):
+    def test_a_limit_on_lag_waits_for_the_first_automatic_commit(self):
+        late = member(start='40s', **{'from': 'latest'})
+        result = run(clients=[producer(), {'consumer': {'assign': 't'}}, late],
+                     phases=[{'chaos': '40s'}, {'heal': 'all'}, {'quiesce': '60s'}],
+                     expect={'at most': {'lag': 0}})
+        self.assertTrue(result['as_expected'], result['reasons'])
+
     def test_a_reader_from_the_end_does_not_wait_for_older_records(self):
         # It gets its position at 30 s. The first record that is newer than itself is of 27 s.
         error = {'api': 'ListOffsets', 'error': 'NOT_LEADER_OR_FOLLOWER'}

@@ -45,10 +45,10 @@ class Doubts(unittest.TestCase):
             self.assertFalse(sampled['as_expected'], seed)
 
     def test_a_commit_in_flight_when_its_coordinator_loses_power(self):
-        self.doubted(10, False, expect={'at most': {'seconds without offset commits': 24}},
-                     duration='60s', topics=[{'name': 't', 'partitions': 3}],
+        self.doubted(10, False, expect={'at most': {'seconds without offset commits': 41}},
+                     duration='90s', topics=[{'name': 't', 'partitions': 3}],
                      clients=[load(300, keys=KEYS), member(count=3, commit='after processing')],
-                     faults=[{'at': '10s', 'for': '20s', 'power loss': 'coordinator(g)'}])
+                     faults=[{'at': '10s', 'for': '40s', 'power loss': 'coordinator(g)'}])
 
     def test_a_quota_that_only_headers_exceed(self):
         quota = {'client.id': '<default>', 'producer_byte_rate': '12KB/s'}
