@@ -75,6 +75,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     } else if (api == ApiKey::kOffsetCommit) {
       check_sender<OffsetCommitResponse>(e, &OffsetCommitRequest::generation_id_or_member_epoch,
                                          findings);
+      if (answered_at_once) check_last_commit(e, findings);
     } else if (api == ApiKey::kTxnOffsetCommit) {
       check_sender<TxnOffsetCommitResponse>(e, &TxnOffsetCommitRequest::generation_id, findings);
     }
@@ -111,9 +112,14 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
           if (!member.join && !member.sync)
             check_timer(step, id, member.session, "session", findings);
         }
+        const std::pair key(group.number(), group.generation());
+        // Only a group that had no members waits for further ones.
+        if (group.state() == State::kPreparingRebalance && before.contains(key)) {
+          known.sizes[key] = before.at(key);
+          check_incomplete(step, group, findings);
+        }
         if (group.state() != State::kCompletingRebalance && group.state() != State::kStable)
           continue;
-        const std::pair key(group.number(), group.generation());
         const std::size_t size = known.sizes[key] = group.members().size();
         findings.checked(kMembershipFollowed);
         if (!before.contains(key)) check_subscribed(step, group, findings);
@@ -155,6 +161,31 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     report(findings, step.at,
            {fmt::format("group {} would wait for a silent member for ever", group),
             fmt::format("a timeout for the member's {}", what), "no timer"});
+  }
+
+  void check_incomplete(const ServerStep& step, const group::Group& group,
+                        Findings& findings) const {
+    if (group.members().empty() || !group.members().all_joined()) return;
+    report(findings, step.at,
+           {fmt::format("group {} goes on waiting although all members have joined", group.id()),
+            "a new generation", "PreparingRebalance"});
+  }
+
+  // A member commits before it joins again, or its successor repeats its work.
+  void check_last_commit(const Exchange& e, Findings& findings) const {
+    const std::string& id = e.asked<protocol::OffsetCommitRequest>().group_id;
+    for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(*e.response).topics) {
+      if (topic.partitions.empty() ||
+          topic.partitions.front().error_code != protocol::ErrorCode::kRebalanceInProgress)
+        continue;
+      const group::Shard* shard = shard_of(e, id);
+      if (shard == nullptr || !shard->groups().contains(id) ||
+          shard->groups().at(id).state() == group::Group::State::kCompletingRebalance)
+        return;
+      return report(findings, e.at,
+                    {fmt::format("group {} refused a commit in its current generation", id),
+                     "success, except in CompletingRebalance", "REBALANCE_IN_PROGRESS"});
+    }
   }
 
   // A classic member stays static when its group changes to the other protocol.

@@ -198,7 +198,8 @@ inline constexpr Property kMembershipFollowed{
     "no heartbeat or commit from a former member or generation, nor a tool's commit while it has "
     "members. A KIP-848 member is sent each change of its assignment, and keeps its instance id, "
     "its assignment epochs and the partitions that it reports. It gets none that another member "
-    "still has. Each member can time out."};
+    "still has. Each member can time out. A classic member may commit until its group completes a "
+    "rebalance, which it does once all have joined."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -27,12 +28,17 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
  public:
   [[nodiscard]] Property property() const override { return kExactlyOnce; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PositionFromCommit>();
+    return NoteSet::of<note::PositionFromCommit, note::PositionReset>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (state.transactions().active())
-      positions_.push_back({note.get<note::PositionFromCommit>(), at});
+    if (!state.transactions().active()) return;
+    const auto* reset = note.get_if<note::PositionReset>();
+    if (reset == nullptr) return positions_.push_back({note.get<note::PositionFromCommit>(), at});
+    const GroupState* group = state.groups().group_of(at.node);
+    if (group != nullptr && reset->cause != note::ResetCause::kSeek &&
+        !reads_on_for_group(state, at.node, *reset))
+      resets_.insert({group->ref, reset->partition, reset->to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
@@ -159,10 +165,15 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
           !excused(c, twice ? from : missed, twice ? std::min(next, committed) : from,
                    twice ? std::max(ended.event, committed_at) : ended.event)) {
         report(c.findings, ended,
-               {fmt::format("{} {} of {}", one->text(),
-                            twice ? "committed a second output for records"
-                                  : "committed past unprocessed records",
-                            name_of(partition.ref)),
+               {fmt::format(
+                    "{} {} of {}{}", one->text(),
+                    twice ? "committed a second output for records"
+                          : "committed past unprocessed records",
+                    name_of(partition.ref),
+                    resets_.contains({c.group, partition.ref, from})
+                        ? fmt::format("; its consumer had no valid offset, and was reset to {}",
+                                      from.value())
+                        : ""),
                 "one committed output for each input",
                 fmt::format("{} for offsets {} to {}", twice ? "two" : "none",
                             (twice ? from : missed).value(),
@@ -176,6 +187,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
   }
 
   ChunkedVector<std::pair<note::PositionFromCommit, EventAt>, 32> positions_;
+  std::set<std::tuple<GroupRef, PartitionRef, Offset>> resets_;  // with the new position
 };
 
 }  // namespace

@@ -298,14 +298,8 @@ class FateFinder {
         fate = state == Deliveries::State::kUndelivered  ? &undelivered(run, rest.from, end)
                : below(rest.from, reading_.reached, end) ? &out_.before_start
                                                          : &out_.pending;
-      } else if (state == Deliveries::State::kAbandoned && !run.keyless &&
-                 reading_.found_gone(rest.from, end)) {
-        fate = &out_.compacted;
       } else if (state == Deliveries::State::kAbandoned) {
-        // `reached` may be the position of the member that died.
-        const Offset passed =
-            std::min(reading_.reached, std::max(reading_.last_commit, reading_.last_position));
-        fate = below(rest.from, passed, end) ? &out_.never_processed : &out_.pending;
+        fate = &abandoned(run, rest.from, end);
       }
       *fate += end - rest.from;
       rest.from = end;
@@ -353,11 +347,35 @@ class FateFinder {
     });
   }
 
+  // The column of a record whose last member died before it had processed it.
+  std::int64_t& abandoned(const Stored& run, Offset offset, Offset& end) {
+    const bool gone = reading_.found_gone(offset, end);
+    if (gone && !run.keyless) return out_.compacted;
+    // `reached` may be the position of the member that died.
+    const Offset passed =
+        std::min(reading_.reached, std::max(reading_.last_commit, reading_.last_position));
+    const bool behind = below(offset, passed, end);
+    if (!behind && run.dropped == kNever && !below(offset, log_.start, end))
+      return partition_.deleted ? out_.deleted : out_.pending;
+    const auto has_it = [&](const Range& reset) {
+      return !below(offset, reset.from, end) && below(offset, reset.next, end);
+    };
+    out_.unprocessed_without_commit |=
+        gone || !behind || std::ranges::any_of(reading_.resets, has_it);
+    return out_.never_processed;
+  }
+
   // The column of the record at `offset`; `end` is lowered to where another may apply.
   std::int64_t& undelivered(const Stored& run, Offset offset, Offset& end) {
     const bool wanted = reading_.wanted || reading_.awaits_successor;
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
+    // It was removed, and then an unclean election put the end of the log below it.
+    if (run.dropped != kNever && !below(offset, reading_.furthest, end)) {
+      if (reading_.positioned_at > run.dropped || below(offset, reading_.first_position, end))
+        return out_.before_start;
+      if (wanted || furthest_of_group_) return skipped(Skip::kOutOfRange, offset);
+    }
     if (!below(offset, reading_.reached, end)) {
       if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))

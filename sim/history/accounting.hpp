@@ -31,7 +31,8 @@ struct Stored {
   // Then also its writer's process, and the order in which that sent it first.
   std::uint32_t process = 0;
   std::uint64_t order = 0;
-  bool keyless = false;  // known to have no keys; it matters only below Log::compacted_below
+  bool keyless = false;      // known to have no keys; it matters only below Log::compacted_below
+  Instant dropped = kNever;  // of Log::dropped: since then its offsets are free for other records
 };
 
 struct Log {
@@ -64,6 +65,7 @@ struct ReaderAccount {
   std::int64_t delivered = 0, never_processed = 0, pending = 0, before_start = 0;
   std::int64_t aborted = 0, compacted = 0, deleted = 0, lost = 0;
   std::array<std::int64_t, kSkipReasons> skipped_by{};
+  bool unprocessed_without_commit = false;  // not all of `never_processed` were committed before
 
   Deliveries::Repeats repeats = {};
   std::optional<std::pair<PartitionRef, Offset>> first_skip = {};

@@ -41,6 +41,9 @@ void settle_uncommitted(Partition& partition, Instant now) {
 
 void move_to(Reading& reading, Offset to, Skip why) {
   if (reading.start && to > reading.reached) reading.jumps.push_back({reading.reached, to, why});
+  const Offset settled = std::max(reading.last_commit, reading.last_position);
+  if (why != Skip::kCommittedEarly && why != Skip::kSeek && why != Skip::kNewStart && to > settled)
+    reading.resets.push_back({{}, settled, to});
   reading.start = std::min(reading.start.value_or(to), to);
   reading.reached = to;
 }

@@ -151,6 +151,7 @@ struct Reading {
   Offset lost_end;       // of the records that it had got and the log has lost
   Offset last_position;  // at which a consumer began, or to which it was moved
   std::vector<Jump> jumps;
+  std::vector<Range> resets;  // from its last commit to a position that no member had committed
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
   Offset cursor;    // the last position, or the end of the last delivery

@@ -210,7 +210,11 @@ class CopiedInputs {
       for (std::uint32_t i = 0; i < poll.records; ++i) {
         const workload::Uid uid = own.uids()[poll.first_uid + i];
         Input& input = inputs_[uid];
-        input.passed |= partition.deleted || poll.from + i < passed;
+        const auto took_it = [&](const checkers::GhostCut& cut) {
+          return poll.at <= cut.time && cut.anew <= poll.from + i && poll.from + i < cut.to;
+        };
+        input.passed |= partition.deleted || poll.from + i < passed ||
+                        std::ranges::any_of(partition.cuts, took_it);
         input.behind |= poll.from + i < position;
         input.aborted = aborted;
         input.in_hand |= in_hand;

@@ -387,6 +387,9 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
   if (reads_.was_unstable(client, ref))
     return {.role = kCoordinator, .error = protocol::ErrorCode::kUnstableOffsetCommit};
   for (const auto& [id, line] : peers_.at(client).lines) {
+    if (line.broker == leader_of(ref) &&
+        std::ranges::count(line.asked, protocol::ApiKey::kListOffsets, &Asked::api) > 0)
+      return {.kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker)};
     if (std::ranges::count(line.asked, protocol::ApiKey::kOffsetFetch, &Asked::api) > 0)
       return {.kind = BlockerKind::kResponse,
               .role = kCoordinator,

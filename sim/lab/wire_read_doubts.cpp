@@ -25,9 +25,6 @@ void ReadDoubts::line_closed(Ledger::Line line) {
   if (const auto leave = leaves_.extract(line);
       leave && now - leave.mapped().second <= history::kStall)
     --polling_.at(leave.mapped().first).hangs;
-  for (const auto& [start, asking] : asking_) {
-    if (asking.unanswered == line) start_answered(start.first, start.second);
-  }
   for (auto& [source, lines] : positions_) {
     if (const auto own = lines.extract(line))
       raise(overtaken_, {source.client, source.partition}, own.mapped().behind_at(now));
@@ -35,9 +32,12 @@ void ReadDoubts::line_closed(Ledger::Line line) {
 }
 
 void ReadDoubts::disconnected(NodeIndex client) {
+  for (const auto& [start, asking] : asking_) {
+    if (start.first == client) raise_if_untold(late_starts_, start, asking);
+  }
   contacts_.erase(client);
   const auto is_own = [client](const auto& one) { return one.first.first == client; };
-  std::erase_if(asking_, is_own), std::erase_if(leaderless_, is_own);
+  std::erase_if(asking_, is_own), std::erase_if(told_, is_own), std::erase_if(leaderless_, is_own);
   for (const history::ReaderId group : std::exchange(joined_[client], {})) closed(client, group);
 }
 
@@ -156,7 +156,6 @@ void ReadDoubts::requested(NodeIndex client, const Message& request) {
   if (api != kMetadata && api != kFindCoordinator) return;
   const protocol::TouchedResources touched = protocol::touched_by(request);
   own.consumer = own.consumer || !touched.groups.empty();
-  if (own.consumer) consumers_.insert(client);
   for (const protocol::TouchedTopic& one : touched.topics) own.topics.insert(one.topic);
 }
 
@@ -204,38 +203,32 @@ void ReadDoubts::subscribed(history::ReaderId group, const std::set<std::string>
   }
 }
 
-void ReadDoubts::start_asked(Ledger::Line line, NodeIndex client, PartitionRef ref) {
-  const auto [asking, first] = asking_.try_emplace({client, ref}, Asking{run_.world().now()});
-  asking->second = {asking->second.since, line, !first};
+void ReadDoubts::start_asked(NodeIndex client, PartitionRef ref) {
+  const Instant now = run_.world().now();
+  asking_.try_emplace({client, ref}, history::Period{now, now}).first->second.to = now;
 }
 
-void ReadDoubts::start_answered(NodeIndex client, PartitionRef ref) {
-  const auto found = asking_.find({client, ref});
-  if (found == asking_.end()) return;
-  Asking& asking = found->second;
-  asking.unanswered.reset();
-  if (run_.history().partitions().at(ref).end > Offset(0))
-    raise(asking.repeated ? late_starts_ : late_answers_, found->first,
-          run_.world().now() - asking.since);
+void ReadDoubts::start_known(NodeIndex client, PartitionRef ref) {
+  const auto asking = asking_.extract({client, ref});
+  const Duration took = asking ? run_.world().now() - asking.mapped().from : Duration{};
+  if (took > kLate && run_.history().partitions().at(ref).end > Offset(0))
+    told_[asking.key()] = {told_[asking.key()].after + took, run_.world().now()};
 }
 
-ReadDoubts::ByTopic ReadDoubts::late_starts() const {
-  ReadDoubts now = *this;
-  for (const auto& [start, asking] : asking_) {
-    if (asking.unanswered) now.start_answered(start.first, start.second);
-  }
-  std::erase_if(now.late_answers_,
-                [this](const auto& one) { return !consumers_.contains(one.first.first); });
-  ByTopic& late = now.late_starts_;
-  for (const ByTopic* more : {&now.late_answers_, &now.never_started_}) {
-    for (const auto& [of, time] : *more) late[of] = std::max(late[of], time);
-  }
-  return late;
+// A consumer may wait after its last request, too, if it takes the error for final.
+void ReadDoubts::raise_if_untold(ByTopic& longest, const Start& start,
+                                 history::Period asking) const {
+  if (run_.history().partitions().at(start.second).end == Offset(0)) return;
+  if (contacts_.contains(start.first) && contacts_.at(start.first).consumer)
+    asking.to = run_.world().now();
+  raise(longest, start,
+        asking.length() + (told_.contains(start) ? told_.at(start).after : Duration{}));
 }
 
 void ReadDoubts::first_fetch(NodeIndex client, PartitionRef ref, Offset offset) {
-  consumers_.insert(client);
   start_known(client, ref);
+  if (const auto asked = told_.extract({client, ref}))
+    raise(late_starts_, asked.key(), asked.mapped().after);
   if (offset >= run_.history().partitions().at(ref).end) return;
   started({client, ref}, timestamps_.recent_outage(client, ref, timestamps_.started(client)));
 }
@@ -271,7 +264,13 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
     return attended_.contains(reader) && attended_.at(reader).back().to != kNever &&
            (group == nullptr || group->members == 0);
   });
-  ByTopic overtaken = overtaken_;
+  ByTopic late = late_starts_, overtaken = overtaken_;
+  for (const auto& [of, time] : never_started_) late[of] = std::max(late[of], time);
+  for (const auto& [start, asking] : asking_) raise_if_untold(late, start, asking);
+  // It has had no time to fetch, as when the verdict ends a fault.
+  for (const auto& [start, told] : told_) {
+    if (run_.world().now() - told.at <= kLate) raise(late, start, told.after);
+  }
   for (const auto& [source, lines] : positions_) {
     for (const auto& [line, own] : lines)
       raise(overtaken, {source.client, source.partition}, own.behind_at(run_.world().now()));
@@ -286,7 +285,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
                                 advice_on_shared_id(run_, id))));
     }
   };
-  add(late_starts(),
+  add(late,
       "{} could not begin to read {} for up to {} s; the time without reads leaves that out, "
       "because the wire does not show when it started");
   add(overtaken,

@@ -41,9 +41,8 @@ class ReadDoubts {
 
   // Of a client that has not read the partition yet, and is in no group. It asks for its start
   // with OffsetFetch or ListOffsets.
-  void start_asked(Ledger::Line line, NodeIndex client, PartitionRef ref);
-  void start_answered(NodeIndex client, PartitionRef ref);
-  void start_known(NodeIndex client, PartitionRef ref) { asking_.erase({client, ref}); }
+  void start_asked(NodeIndex client, PartitionRef ref);
+  void start_known(NodeIndex client, PartitionRef ref);
   void first_fetch(NodeIndex client, PartitionRef ref, Offset offset);
 
   // Consumers that share a client.id differ only in their connections, and the one that reads hides
@@ -70,11 +69,6 @@ class ReadDoubts {
     bool known = false;                 // it has joined or fetched, or is no consumer after all
     std::set<std::string> topics = {};  // whose metadata it asked for before that
   };
-  struct Asking {
-    Instant since;
-    std::optional<Ledger::Line> unanswered = {};
-    bool repeated = false;
-  };
   struct Polling {
     Duration interval;
     // When it was connected and may have been out of its group for not polling. The last may be
@@ -96,7 +90,7 @@ class ReadDoubts {
   void add_hang(const Member& member, const Polling& polling, run::Evidence& evidence) const;
   void add_death(history::ReaderId group, run::Evidence& evidence) const;
   void raise(ByTopic& longest, const Start& of, Duration time) const;
-  [[nodiscard]] ByTopic late_starts() const;  // also of those that still wait
+  void raise_if_untold(ByTopic& longest, const Start& start, history::Period asking) const;
   // The client shows only now that it wants the partition. `outage` has just kept it away.
   void started(const Start& start, std::optional<history::Period> outage);
 
@@ -110,12 +104,16 @@ class ReadDoubts {
   std::map<history::ReaderId, std::vector<history::Period>> attended_;
   Unread unread_{run_};
   std::map<Ledger::Line, std::pair<Member, Instant>> leaves_;  // the last of `hangs` on each line
-  std::map<Start, Asking> asking_;
+  std::map<Start, history::Period> asking_;  // from the first request to the last, without success
+  // How long it asked for. A client that fetches nothing after the answer only watches offsets.
+  struct Told {
+    Duration after;
+    Instant at;
+  };
+  std::map<Start, Told> told_;
   std::map<Start, Instant> leaderless_;  // since when
-  std::set<NodeIndex> consumers_;  // that have looked for a group's coordinator, or have fetched
   std::map<Source, std::map<Ledger::Line, Position>> positions_;
   ByTopic late_starts_, never_started_, overtaken_;
-  ByTopic late_answers_;  // to one request, which may be a tool's
 };
 
 }  // namespace logarium::lab

@@ -46,8 +46,7 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
   connected_since_.try_emplace(client.node, run_.world().now());
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, broker, as<protocol::FetchRequest>(request));
-  for (const PartitionRef ref : starts_in(client, request))
-    doubts_.start_asked(line, client.node, ref);
+  hear_start(client, request);
   offsets_requested(client, request);
   hear_search(client, request);
   hear_membership(line, client, request);
@@ -55,8 +54,6 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
 
 void WireReads::answered(Ledger::Line line, const Client& client, const Message& request,
                          const Message& response) {
-  for (const PartitionRef ref : starts_in(client, request))
-    doubts_.start_answered(client.node, ref);
   if (is<protocol::FetchResponse>(response)) {
     deliver(line, client, as<protocol::FetchResponse>(response));
   } else if (is<protocol::ListOffsetsResponse>(response)) {
@@ -290,15 +287,18 @@ bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
   return reading == nullptr || !reading->wanted;
 }
 
-std::vector<PartitionRef> WireReads::starts_in(const Client& client, const Message& request) {
-  std::vector<PartitionRef> out;
+void WireReads::hear_start(const Client& client, const Message& request) {
   if (!is<protocol::ListOffsetsRequest>(request) && !is<protocol::OffsetFetchRequest>(request))
-    return out;
-  for (const protocol::TouchedTopic& one : protocol::touched_by(request).topics) {
-    const auto ref = one.partition ? known(one.topic, one.id, *one.partition) : std::nullopt;
-    if (ref && is_new_to(client, *ref)) out.push_back(*ref);
+    return;
+  const protocol::TouchedResources touched = protocol::touched_by(request);
+  // Beside the members of a group, a client only watches its offsets.
+  for (const std::string& group : touched.groups) {
+    if (groups_.contains(group) && has_real_member(group)) return;
   }
-  return out;
+  for (const protocol::TouchedTopic& one : touched.topics) {
+    const auto ref = one.partition ? known(one.topic, one.id, *one.partition) : std::nullopt;
+    if (ref && is_new_to(client, *ref)) doubts_.start_asked(client.node, *ref);
+  }
 }
 
 void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsResponse& response) {

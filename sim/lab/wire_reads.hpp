@@ -138,8 +138,7 @@ class WireReads {
                        const Message& response);
   // Whether nothing in the history shows yet that the client wants the partition.
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
-  // The partitions whose offsets the request asks for, and that its client does not read yet.
-  std::vector<PartitionRef> starts_in(const Client& client, const Message& request);
+  void hear_start(const Client& client, const Message& request);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
   void resume_membership(const Client& client, PartitionRef ref, Offset to);
   [[nodiscard]] bool is_empty_group(history::ReaderId reader) const;

@@ -283,6 +283,7 @@ class Blame {
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
+  [[nodiscard]] std::optional<Cause> refused_outputs(NodeIndex member) const;
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
   [[nodiscard]] std::optional<Cause> failing_markers(const std::string& transactional_id,
                                                      const PartitionState* only = nullptr) const;

@@ -61,6 +61,9 @@ Cause Blame::of_commit(const history::Committer& who) const {
   const NodeIndex client(who.client);
   if (who.kind == history::Committer::Kind::kOffsets) return of_offset_commit(client, who.key);
   const Cause cause = of_coordinator({client, real_->commit_blocker(who)}, who.key);
+  if (cause.error == ErrorCode::kConcurrentTransactions) {
+    if (auto markers = failing_markers(who.key, nullptr)) return *markers;
+  }
   const std::vector<PartitionRef> blocked = blocking(who.key);
   if (blocked.empty() ||
       (cause.why != Why::kUnknown && cause.error != ErrorCode::kConcurrentTransactions))
@@ -137,6 +140,17 @@ Cause Blame::of_takeover(const history::Reader& reader, NodeIndex owner,
   return of_group(reader, partition);
 }
 
+// A copier that reads the same inputs again and again is neither busy nor short of records.
+std::optional<Cause> Blame::refused_outputs(NodeIndex member) const {
+  const auto* copier =
+      dynamic_cast<const workload::CopierApplication*>(scene_.world.application(member));
+  if (copier == nullptr || copier->output_error() == ErrorCode::kNone) return std::nullopt;
+  Cause cause = copier->transaction_history() == nullptr ? Cause{} : of_transaction(member);
+  if (cause.error != copier->output_error())
+    cause = {Why::kRefused, {}, {}, copier->output_error()};
+  return in_step(cause, Cause::Step::kTransaction);
+}
+
 Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const history::Reader& reader = history_.readers()[id];
   const PartitionState& partition = *scene_.state.find(ref);
@@ -148,13 +162,9 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   }
   if (!reader.joins) return cause;
   if (owner && works_meanwhile(*owner, history_.reading(id, ref), cause)) cause = {Why::kBusy};
-  if (const auto* copier =
-          owner && !withholds(cause, *owner)
-              ? dynamic_cast<const workload::CopierApplication*>(scene_.world.application(*owner))
-              : nullptr;
-      copier != nullptr && copier->output_error() != ErrorCode::kNone &&
-      !protocol::is_retriable(copier->output_error()))
-    return in_step({Why::kRefused, {}, {}, copier->output_error()}, Cause::Step::kTransaction);
+  if (const auto refusal =
+          owner && !withholds(cause, *owner) ? refused_outputs(*owner) : std::nullopt)
+    return *refusal;
   if (owner && cause.why == Why::kBusy && stopped_polling(*owner))
     cause = of_takeover(reader, *owner, partition);
   if (cause.why == Why::kMemberStopped) return with_size_limit(cause, *cause.node);

@@ -356,6 +356,13 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
   if (partition == nullptr) return {Why::kNoMetadata};
   if (scene_.world.application(client) == nullptr) {
     const client::Blocker blocker = real_->write_blocker(client, ref);
+    if (blocker.error == protocol::ErrorCode::kConcurrentTransactions) {
+      for (const auto& [who, waiter] : history_.commit_waiters()) {
+        const bool own =
+            who.kind == history::Committer::Kind::kTransactions && who.client == client.value();
+        if (auto markers = own ? failing_markers(who.key, nullptr) : std::nullopt) return *markers;
+      }
+    }
     const bool replicated = blocker.all_acks || scene_.state.node(client).acks.value_or(-1) == -1;
     return follow({client, blocker, partition, nullptr, replicated, Message::Direction::kRequest});
   }

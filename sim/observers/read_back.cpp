@@ -101,9 +101,11 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
     }
   }
   for (const checkers::GhostCut& cut : partition->cuts) {
+    const std::size_t first = log.dropped.size();
     for (const checkers::LogEntry& entry : cut.lost) {
       add(entry, entry.next <= cut.from ? Kind::kVisible : Kind::kTruncated, log.dropped);
     }
+    for (history::Stored& one : std::span(log.dropped).subspan(first)) one.dropped = cut.time;
   }
   return log;
 }

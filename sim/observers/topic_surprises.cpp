@@ -28,7 +28,10 @@ bool lacks_key(const protocol::Batch& batch) {
 // A simulated producer's request has the topic id in any version.
 void on_produce(const Scene& scene, const world::EventView& event,
                 const protocol::ProduceRequest& request, TopicSurprises& out) {
-  if (request.acks != 0 && std::ranges::none_of(event.effects->notes, is_invalid_record)) return;
+  // A batch of a transaction is refused only after its verification.
+  if (request.acks != 0 && !request.transactional_id &&
+      std::ranges::none_of(event.effects->notes, is_invalid_record))
+    return;
   for (const auto& topic : request.topic_data) {
     for (const auto& data : topic.partition_data) {
       const PartitionRef ref{topic.topic_id, PartitionIndex(data.index)};

@@ -97,9 +97,9 @@ std::string reader_line(const std::vector<const Records::Consumer*>& rows) {
       .if_any(sum(&Account::compacted), "compacted")
       .if_any(sum(&Account::deleted), "deleted with their topic")
       .if_any(sum(&Account::lost), "lost")
-      .if_any(sum(&Account::never_processed),  // A reset or compaction also keeps the next member
-                                               // from getting them.
-              first == rows.end() && sum(&Account::compacted) == 0
+      .if_any(sum(&Account::never_processed),
+              std::ranges::none_of(
+                  rows, [](const auto* row) { return row->account.unprocessed_without_commit; })
                   ? "never processed (committed before processing)"
                   : "never processed (their consumer died or was replaced)")
       .always(sum(&Account::skipped),

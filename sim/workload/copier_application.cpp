@@ -14,6 +14,13 @@ namespace {
 // Before inputs are read again: what failed at once would do so without end at one instant.
 constexpr Duration kPauseAfterRewind = milliseconds(100);
 
+// The same output would be refused again.
+bool refuses_record(protocol::ErrorCode error) {
+  using enum protocol::ErrorCode;
+  return error == kInvalidRecord || error == kMessageTooLarge || error == kRecordListTooLarge ||
+         error == kInvalidTimestamp || error == kTopicAuthorizationFailed;
+}
+
 }  // namespace
 
 CopierApplication::CopierApplication(GroupLoad member, CopierLoad load, Random random)
@@ -58,7 +65,7 @@ void CopierApplication::on_answer(const Now& now, CommandId id, const CommandRes
   if (const auto* sent = dynamic_cast<const client::ProduceResult*>(result.get())) {
     remember(*sent, now.monotonic, history_);
     output_failed_ = output_failed_ || sent->error != client::ErrorCode::kNone;
-    if (sent->error != protocol::ErrorCode::kNone) output_error_ = sent->error;
+    if (refuses_record(sent->error)) output_error_ = sent->error;
     const bool last = stage_ == Stage::kSending && history_.unended() == 0;
     if (last && !stopped) outputs_ended(now.monotonic, out);
   } else if (const auto* called = dynamic_cast<const client::TransactResult*>(result.get())) {
@@ -195,6 +202,7 @@ void CopierApplication::transacted(Transactor::News news, Instant now, Calls& ou
 // No offset is committed outside a transaction.
 void CopierApplication::read_on(Instant now, Calls& out) {
   for (Place& place : places_) place.committed = place.read;
+  output_error_ = protocol::ErrorCode::kNone;
   stage_ = Stage::kReading;
   poll(now, out);
 }

@@ -49,10 +49,11 @@ class CopierApplication final : public GroupConsumerApplication {
   [[nodiscard]] const CopyHistory* copy_history() const override { return &copies_; }
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
-  // The error for which it reads the same inputs again, without transactions.
+  // The error for which it reads the same inputs again.
   [[nodiscard]] protocol::ErrorCode output_error() const {
-    return copier_.guarantee == Guarantee::kAtLeastOnce ? output_error_
-                                                        : protocol::ErrorCode::kNone;
+    return copier_.guarantee == Guarantee::kAtMostOnce || !copier_.rewinds
+               ? protocol::ErrorCode::kNone
+               : output_error_;
   }
 
  private:

@@ -95,17 +95,34 @@ def test_a_consumer_without_a_membership_waits_for_its_first_offset(how):
         same(within(lab, READS, 300)['verdict'], 'pass')
 
 
-def test_it_still_waits_at_the_verdict():
+@with_each({'latency': {'api': 'OffsetFetch', 'by': '50s'}},
+           refuse('OffsetFetch', 'UNKNOWN_SERVER_ERROR'))
+def test_it_still_waits_at_the_verdict(fault):
     with Lab() as lab:
         place(lab, range(3))
-        lab.fault({'latency': {'api': 'OffsetFetch', 'by': '50s'}})
+        lab.fault(fault)
         billing = assigned(lab)
-        same(billing.poll(5), None)
+        billing.consume(10, 5)
         says(lab.judge()['report'], 'billing could not begin to read orders')
         billing.close()
 
 
-@with_each(('pending', 'pending offsets'), ('OffsetFetch', 'slow network'))
+def test_a_monitor_that_gets_its_offset_late_is_no_consumer():
+    with Lab() as lab:
+        place(lab, range(3))
+        hinder_start(lab, 'OffsetFetch')
+        monitor = confluent_kafka.Consumer(config(lab, 'monitor', group_id='billing'))
+        monitor.committed([confluent_kafka.TopicPartition('orders', 0)], PATIENCE_S)
+        time.sleep(1)
+        billing = member(lab, auto_offset_reset='earliest')
+        read(billing, 3)
+        same(within(lab, READS, 3)['verdict'], 'pass')
+        monitor.close()
+        billing.close()
+
+
+@with_each(('pending', 'pending offsets'), ('OffsetFetch', 'slow network'),
+           ('ListOffsets', 'slow network'))
 def test_the_cause_of_a_members_wait_for_its_first_offset(case):
     with Lab() as lab:
         place(lab, range(3))
@@ -132,6 +149,18 @@ def test_a_reader_waits_for_the_markers_of_a_real_producer():
         eventually(lambda: billing.poll(0.1), 'a record')
         billing.close()
         same(lab.judge()['availability']['without_reads'][0]['why'], 'markers not written')
+
+
+def test_a_real_producer_waits_for_the_markers_of_its_last_transaction():
+    with Lab('--topic', 'orders') as lab:
+        worker = confluent_kafka.Producer(config(lab, 'worker', transactional_id='worker'))
+        worker.init_transactions(PATIENCE_S)
+        lab.fault(refuse('WriteTxnMarkers', 'NOT_ENOUGH_REPLICAS') | {'for': '5s'})
+        for _ in range(2):
+            worker.begin_transaction()
+            worker.produce('orders', 'goods')
+            worker.commit_transaction(PATIENCE_S)
+        says(lab.judge()['availability']['without_commits'][0]['causes'][0]['text'], 'markers')
 
 
 def test_a_new_producer_lingers_after_an_outage():

@@ -64,12 +64,13 @@ class Zombies(Case):
 
 class RefusedOutputs(Case):
     def test_a_copier_that_reads_the_same_inputs_again_waits_for_that_error(self):
-        reader = copier(**{'from': 't', 'guarantee': 'at least once'})
-        result = run(topics=[{'name': 't'}, {'name': 'out', 'config': COMPACTED}],
-                     phases=[{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': '5s'}],
-                     clients=[producer(), reader])
-        wait = result['availability']['without_reads'][0]
-        self.assertEqual(wait['causes'][0].get('error'), 'INVALID_RECORD', wait)
+        for guarantee in 'at least once', 'exactly once':
+            result = run(topics=[{'name': 't'}, {'name': 'out', 'config': COMPACTED}],
+                         phases=[{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': '5s'}],
+                         clients=[producer(), copier(**{'from': 't', 'guarantee': guarantee})])
+            wait = result['availability']['without_reads'][0]
+            self.assertEqual(wait['causes'][0].get('error'), 'INVALID_RECORD', wait)
+            self.assertIn('a compacted topic needs keys', str(result))
 
 
 class LateReaders(Case):
