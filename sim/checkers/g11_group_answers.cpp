@@ -129,7 +129,7 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
 
  private:
-  // Calls `take` with the batches between the high watermark and `end`, in any order. Markers do
+  // Calls `take` with the batches between the high watermark and `end`, in order. Markers do
   // not count: they change no group. False when the files cannot tell.
   static bool read_uncommitted(const Exchange& e, const log::Log& log, Offset end,
                                const std::function<void(const protocol::Batch&)>& take) {
@@ -138,10 +138,11 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
       if (batch.base_offset < end && !batch.is_control()) take(batch);
       return true;
     };
+    if (!read_log(e.world.files(e.at.node), log, log.high_watermark(), end, goes_on)) return false;
     const auto& in_memory = log.tail().entries();
     for (std::size_t at = log.tail().find(log.log_end()); at < in_memory.size(); ++at)
       goes_on(in_memory[at].batch);
-    return read_log(e.world.files(e.at.node), log, log.high_watermark(), end, goes_on);
+    return true;
   }
 
   template <class Request, class Response>

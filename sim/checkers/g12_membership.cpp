@@ -55,7 +55,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (api == ApiKey::kJoinGroup) {
       const auto& join = e.asked<JoinGroupRequest>();
       Known& known = coordinators_[e.at.node];
-      if (!join.group_instance_id && !known.static_members.empty())
+      if (!join.group_instance_id && !known.static_members.empty() &&
+          known.static_members.contains({join.group_id, join.member_id}))
         known.joined_as_dynamic.emplace(join.group_id, join.member_id);
       const auto* group = group_with_member(e, join);
       if (auto wrong = known.steps.classic_member_joins(e, group))

@@ -36,8 +36,9 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     const auto* reset = note.get_if<note::PositionReset>();
     if (reset == nullptr) return positions_.push_back({note.get<note::PositionFromCommit>(), at});
     const GroupState* group = state.groups().group_of(at.node);
-    if (group != nullptr && reset->cause != note::ResetCause::kSeek &&
-        !reads_on_for_group(state, at.node, *reset))
+    // A group's first position is no cause of anything.
+    if (group == nullptr || begun_.emplace(group->ref, reset->partition).second) return;
+    if (reset->cause != note::ResetCause::kSeek && !reads_on_for_group(state, at.node, *reset))
       resets_.insert({group->ref, reset->partition, reset->to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
@@ -187,6 +188,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
   }
 
   ChunkedVector<std::pair<note::PositionFromCommit, EventAt>, 32> positions_;
+  std::set<std::pair<GroupRef, PartitionRef>> begun_;
   std::set<std::tuple<GroupRef, PartitionRef, Offset>> resets_;  // with the new position
 };
 

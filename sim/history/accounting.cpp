@@ -368,14 +368,18 @@ class FateFinder {
   // The column of the record at `offset`; `end` is lowered to where another may apply.
   std::int64_t& undelivered(const Stored& run, Offset offset, Offset& end) {
     const bool wanted = reading_.wanted || reading_.awaits_successor;
+    // It was removed, and then an unclean election put the end of the log below it.
+    if (run.dropped != kNever) {
+      const bool placed = reading_.positioned_at <= run.dropped;
+      if (!placed &&
+          (reading_.wanted_at > run.dropped || below(offset, reading_.end_when_wanted, end)))
+        return out_.before_start;
+      const bool ahead =
+          !placed || !below(offset, std::max(reading_.furthest, reading_.first_position), end);
+      if (ahead && (wanted || furthest_of_group_)) return skipped(Skip::kOutOfRange, offset);
+    }
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
-    // It was removed, and then an unclean election put the end of the log below it.
-    if (run.dropped != kNever && !below(offset, reading_.furthest, end)) {
-      if (reading_.positioned_at > run.dropped || below(offset, reading_.first_position, end))
-        return out_.before_start;
-      if (wanted || furthest_of_group_) return skipped(Skip::kOutOfRange, offset);
-    }
     if (!below(offset, reading_.reached, end)) {
       if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))

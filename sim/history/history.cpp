@@ -268,6 +268,7 @@ void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition.readings[reader];
   if (!reading.wanted) reading.end_when_wanted = partition.end;
   reading.wanted = !partition.deleted;
+  reading.wanted_at = std::min(reading.wanted_at, now);
   begin_wait(ref, partition, reading, now);
 }
 
@@ -308,13 +309,14 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     }
   }
   move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
-  reading.last_position = reading.cursor = to;
+  reading.last_position = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
     reading.first_position = to;
     reading.compacted_at_first = partition.compacted_below;
     reading.positioned_at = now;
-    if (why != Skip::kOutOfRange) forget_older_records(reading, partition.end);
+    if (why != Skip::kOutOfRange || partition.end == reading.end_when_wanted)
+      forget_older_records(reading, partition.end);
   }
   if (why == Skip::kRecreated && to > reading.next && reading.passed.empty()) {
     reading.passed = reading.backlog;
@@ -339,11 +341,12 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   if (delivery.client >= deliveries_.size()) deliveries_.resize(delivery.client + 1);
   ++deliveries_[delivery.client];
   if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;
-  const Range gap{LeaderEpoch(0), std::exchange(reading.cursor, range.next),
-                  std::min({range.from, reading.furthest, partition.compacted_below})};
+  if (const auto cursor = reading.cursors.find(delivery.client); cursor != reading.cursors.end()) {
+    const Range gap{LeaderEpoch(0), std::exchange(cursor->second, range.next),
+                    std::min({range.from, reading.furthest, partition.compacted_below})};
+    if (gap.from < gap.next) reading.gone_on_return.add(gap, {}, Deliveries::Identity::kSure);
+  }
   reading.furthest = std::max(reading.furthest, range.next);
-  if (reading.positioned && gap.from < gap.next)
-    reading.gone_on_return.add(gap, {}, Deliveries::Identity::kSure);
   reading.start = std::min(reading.start.value_or(range.from), range.from);
   reading.reached = std::max(reading.reached, range.next);
   // Records that it has had before are no progress.
@@ -365,6 +368,10 @@ void History::compacted(PartitionRef ref, Offset below) {
     if (passed.empty() || passed.back().next != range.from) passed.push_back(range);
     passed.back().next = range.next;
   }
+}
+
+void History::member_moved(ReaderId reader, PartitionRef ref, ClientId member, Offset to) {
+  partition_at(ref).readings[reader].cursors[member] = to;
 }
 
 void History::abandoned(ReaderId reader, PartitionRef ref, const Range& range) {

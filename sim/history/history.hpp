@@ -144,6 +144,7 @@ struct Reading {
   std::optional<Offset> start;    // records below are not the reader's
   Offset first_position;
   Offset compacted_at_first;       // Partition::compacted_below at that time
+  Instant wanted_at = kNever;      // first
   Instant positioned_at = kNever;  // first
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset
@@ -154,8 +155,8 @@ struct Reading {
   std::vector<Range> resets;  // from its last commit to a position that no member had committed
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
-  Offset cursor;    // the last position, or the end of the last delivery
-  Offset furthest;  // end of any delivery
+  std::map<ClientId, Offset> cursors;  // a member's last position, or the end of its last delivery
+  Offset furthest;                     // end of any delivery
   // Offsets that it had passed and went back to, after compaction had removed their records.
   // They are all in epoch 0.
   Deliveries gone_on_return;
@@ -295,6 +296,8 @@ class History {
     std::optional<std::uint32_t> rebalances = {};  // its reader's when it was asked for, if known
   };
   void delivered(const Delivery& delivery, PartitionRef ref, const Range& range, Instant now);
+  // A simulated member has a new position, which need not be that of its group.
+  void member_moved(ReaderId reader, PartitionRef ref, ClientId member, Offset to);
   void abandoned(ReaderId reader, PartitionRef ref, const Range& range);
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);

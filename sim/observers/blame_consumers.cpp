@@ -162,8 +162,9 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   }
   if (!reader.joins) return cause;
   if (owner && works_meanwhile(*owner, history_.reading(id, ref), cause)) cause = {Why::kBusy};
-  if (const auto refusal =
-          owner && !withholds(cause, *owner) ? refused_outputs(*owner) : std::nullopt)
+  if (const auto refusal = owner && !withholds(cause, *owner) && cause.why != Why::kSlowProcess
+                               ? refused_outputs(*owner)
+                               : std::nullopt)
     return *refusal;
   if (owner && cause.why == Why::kBusy && stopped_polling(*owner))
     cause = of_takeover(reader, *owner, partition);

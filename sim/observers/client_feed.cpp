@@ -466,7 +466,10 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     if (why == history::Skip::kCommittedEarly && set != checkpoints_.end() &&
         set->second == reset->to)
       why = history::Skip::kOffsetsReset;
-    if (is_superseded(scene.state, node, reset->partition)) return;
+    history_.member_moved(reader, reset->partition, node.value(), reset->to);
+    if (is_superseded(scene.state, node, reset->partition) &&
+        reset->to <= history_.reading(reader, reset->partition)->reached)
+      return;
     history_.positioned(reader, reset->partition, reset->to, why, scene.world.now());
     skip_invisible(scene.state, reset->partition);
   } else if (const auto* found = note.get_if<note::TruncationDetected>()) {

@@ -62,7 +62,47 @@ class Zombies(Case):
             self.assertEqual((counts['skipped'], counts['inputs lost']), (0, 0), seed)
 
 
+class ZombiesThatRead(Case):
+    """m-1 cannot reach its coordinator, and goes on reading beside its successor n-1."""
+
+    def counts(self, policy, faults, first=None, second=None):
+        quick = {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000}
+        topics = [{'name': 't', 'assignment': [[1]],
+                   'config': {**COMPACTED, 'cleanup.policy': policy}},
+                  {'name': '__consumer_offsets', 'assignment': [[3]]}]
+        few = {**quick, 'max.poll.records': 5} if first else quick
+        return run(cluster={'config': {'log.cleaner.backoff.ms': 500}}, topics=topics,
+                   clients=[producer(rate='10/s', keys={'uniform': [0, 1000000]}),
+                            member(name='m', config=few, **first or {}),
+                            member(name='n', start='12s', config=quick, **second or {})],
+                   phases=[{'chaos': '80s'}, {'heal': 'all'}, {'quiesce': '60s'}],
+                   faults=faults)['counts']
+
+    def cut(self, at, client, broker, seconds):
+        return fault(at, 'cut', {'from': f'client({client})', 'to': f'broker({broker})'}, seconds)
+
+    def test_what_lies_between_their_positions_is_not_compacted(self):
+        faults = [self.cut(10, 'm-1', 3, 69), self.cut(10, 'm-1', 1, 45),
+                  fault(30, 'crash', 'client(n-1)', 3), fault(60, 'crash', 'client(m-1)', 5)]
+        counts = self.counts('compact', faults, {'processing': {'per poll': '500ms'}},
+                             {'processing': SLOW, 'commit': 'before processing'})
+        self.assertGreater(counts['never processed'], 10)
+
+    def test_the_reset_of_the_zombie_skips_for_its_group(self):
+        faults = [self.cut(10, 'm-1', 3, 60), self.cut(10, 'm-1', 1, 25),
+                  self.cut(25, 'n-1', 1, 35), fault(32, 'delete records', 't-0')]
+        self.assertAlmostEqual(self.counts('compact,delete', faults)['skipped'], 70, delta=2)
+
+
 class RefusedOutputs(Case):
+    def test_the_error_does_not_hide_a_later_cause(self):
+        larger = {'topic': 'out', 'config': {'max.message.bytes': 1000000}}
+        slow = {'target': 'members(app)', 'factor': 100000}
+        result = run(topics=[{'name': 'in'}, {'name': 'out', 'config': {'max.message.bytes': 70}}],
+                     clients=[producer('in', rate='20/s'), copier()], duration='80s',
+                     faults=[fault(9, 'change config', larger), fault(9, 'slow node', slow, 30)])
+        self.assertIn('is slow', str(result['availability']['without_reads']))
+
     def test_a_copier_that_reads_the_same_inputs_again_waits_for_that_error(self):
         for guarantee in 'at least once', 'exactly once':
             result = run(topics=[{'name': 't'}, {'name': 'out', 'config': COMPACTED}],
@@ -80,6 +120,14 @@ class LateReaders(Case):
                      phases=[{'chaos': '40s'}, {'heal': 'all'}, {'quiesce': '60s'}],
                      expect={'at most': {'lag': 0}})
         self.assertTrue(result['as_expected'], result['reasons'])
+
+    def test_nobody_waits_for_records_that_were_deleted_before_its_start(self):
+        error = {'api': 'ListOffsets', 'error': 'NOT_LEADER_OR_FOLLOWER'}
+        result = run(duration='60s', clients=[producer(rate='10/s', records=50),
+                                              {'consumer': {'assign': 't', 'start': '20s'}}],
+                     faults=[fault(10, 'delete records', 't-0'),
+                             fault(19, 'error code', error, 11)])
+        self.assertEqual(result['availability']['without_reads'], [])
 
     def test_a_reader_from_the_end_does_not_wait_for_older_records(self):
         # It gets its position at 30 s. The first record that is newer than itself is of 27 s.

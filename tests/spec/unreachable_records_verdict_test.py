@@ -30,8 +30,16 @@ class RemovedBeforeAnUncleanElection(Case):
             self.assertAlmostEqual(reader['skipped'], 100, delta=2)
 
     def test_a_group_that_starts_afterwards_has_not(self):
-        reader = self.reader(member(start='35s'))
-        self.assertEqual((reader['pending'], reader['skipped']), (0, 0))
+        for later in [], [producer(rate='20/s', start='38s', records=30)]:
+            reader = self.reader(member(start='35s'), *later)
+            self.assertEqual((reader['pending'], reader['skipped']), (0, 0))
+
+    def test_a_group_that_waited_for_its_first_position_has(self):
+        error = {'api': 'ListOffsets', 'error': 'NOT_LEADER_OR_FOLLOWER'}
+        reader = self.reader(member(), faults=[fault(0, 'error code', error, 35)])
+        self.assertEqual(reader['before_start'], 0)
+        self.assertEqual(reader['skipped'] + reader['delivered'], 200)
+        self.assertGreaterEqual(reader['skipped'], 100)
 
     def test_nor_has_one_that_read_them(self):
         reader = self.reader(member())
