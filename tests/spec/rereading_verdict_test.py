@@ -51,7 +51,8 @@ class Zombies(Case):
     def test_what_the_group_has_passed_is_not_pending_again(self):
         newer = {'consumer config': {'group.protocol': 'consumer'}}
         for seed in range(1, 7):
-            counts = self.counts(seed, fault(12, 'pause', 'client(k-1)', 58), '70s', '100/s', **newer)
+            pause = fault(12, 'pause', 'client(k-1)', 58)
+            counts = self.counts(seed, pause, '70s', '100/s', **newer)
             self.assertEqual((counts['undelivered'], counts['lag']), (0, 0), seed)
 
     def test_the_new_owner_skips_nothing_when_it_seeks(self):
