@@ -71,6 +71,8 @@ struct Effects {
   std::vector<std::string> results;
   // Set by a replay: the step's recorded results. Not owned, and kept by clear().
   const std::vector<std::string>* recorded_results = nullptr;
+  // A host that reads no notes clears this, to save the hashes of records. Kept by clear().
+  bool hashes_records = true;
 
   // Takes an Action or one of its alternatives, made in place.
   template <class A>

@@ -81,6 +81,7 @@ class StepContext {
   }
 
   void note(const Note& note) { out_.note(note); }
+  [[nodiscard]] bool hashes_records() const { return out_.hashes_records; }
   void warn(std::string line) { out_.warnings.push_back(std::move(line)); }
   // Returns `compute()`, a text without secrets that is computed from secrets. A replay has no
   // secrets: it returns the recorded text, or an empty one if none is left, without the call.

@@ -344,7 +344,8 @@ bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
     result.records += whole ? static_cast<std::int32_t>(next - from) : batch.record_count;
     const PartitionRef ref{p.topic_id, p.name.partition};
     result.batches.push_back({p.name, ref, from, next, batch});
-    c.step().note(note::Delivered{ref, from, next, batch.partition_leader_epoch, batch.content()});
+    const std::uint64_t content = c.step().hashes_records() ? batch.content() : 0;
+    c.step().note(note::Delivered{ref, from, next, batch.partition_leader_epoch, content});
   }
   if (p.read_in_poll != polls_) {
     p.read_in_poll = polls_;

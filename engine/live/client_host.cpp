@@ -28,6 +28,7 @@ class WatchedClient final : public Node {
   void step(const Now& now, const Input& input, Effects& out) override {
     observe(input);
     const std::size_t before = out.actions.size();
+    out.hashes_records = false;
     client_.step(now, input, out);
     for (std::size_t i = before; i < out.actions.size(); ++i) {
       if (const auto* connect = std::get_if<Connect>(&out.actions[i])) {

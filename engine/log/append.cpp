@@ -134,7 +134,7 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   op.after = barrier_;
   op.fetched = role == note::Role::kFollower;
   op.bytes = batch.to_file();
-  if (hashed) op.body_hash = batch.content();
+  if (hashed) op.body_hash = batch.payload_hash();
   if (flushes) {
     sync(ctx);
     flusher_.hold(write);

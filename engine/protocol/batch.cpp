@@ -7,6 +7,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/protocol/codec.hpp"
 #include "engine/protocol/codec/big_endian.hpp"
 
 namespace logarium::protocol {
@@ -41,10 +42,18 @@ Error damaged(std::string what) { return Error{"record batch: " + std::move(what
 
 Batch::Batch(const BatchHeader& header, Bytes payload)
     : BatchHeader(header), payload_(std::move(payload)) {
-  if (payload_.size() <= kHashedAtOnce) hash_content();
+  if (payload_.size() <= kHashedAtOnce && codec() == Codec::kNone) hash_content();
 }
 
-std::uint64_t Batch::hash_content() const { return content_ = hash_bytes(payload_.view()); }
+std::uint64_t Batch::hash_content() const {
+  if (codec() != Codec::kNone) {
+    const auto records = decompress(codec(), payload_.view());
+    if (records.ok()) return content_ = hash_bytes(records.value());
+  }
+  return content_ = hash_payload();
+}
+
+std::uint64_t Batch::hash_payload() const { return hash_bytes(payload_.view()); }
 
 Batch Batch::unreadable(Bytes raw) {
   Batch batch(BatchHeader{}, std::move(raw));
@@ -58,7 +67,7 @@ std::uint64_t Batch::identity() const {
   const auto pair = [](std::int32_t high, std::uint32_t low) {
     return (static_cast<std::uint64_t>(static_cast<std::uint32_t>(high)) << 32) | low;
   };
-  std::uint64_t hash = fold(content(), static_cast<std::uint64_t>(base_offset.value()));
+  std::uint64_t hash = fold(payload_hash(), static_cast<std::uint64_t>(base_offset.value()));
   hash = fold(hash, pair(partition_leader_epoch.value(), crc));
   // The CRC covers all the rest of the header; it is folded in all the same, since a batch with a
   // wrong CRC travels too.

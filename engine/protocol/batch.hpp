@@ -1,7 +1,7 @@
 #pragma once
 // Batch: one record batch of format v2 (magic 2, KIP-98): its header as a value, its records as an
 // immutable shared payload, compressed or not. Stamping an offset, an epoch or an append time
-// changes only the header. Nothing here looks into the records: see records.hpp.
+// changes only the header. Nothing here parses the records: see records.hpp.
 //
 // Bytes that are no v2 batch (an older magic, a length that cannot be) are kept as they came: such
 // a Batch is not `readable()` and a broker refuses it with CORRUPT_MESSAGE or
@@ -65,11 +65,16 @@ class Batch : public BatchHeader {
   [[nodiscard]] const BatchHeader& header() const { return *this; }
   // The records as they lie on disk; of an unreadable batch all its bytes.
   [[nodiscard]] const Bytes& payload() const { return payload_; }
-  // Hash of the payload, computed once; of a long one when it is first asked for.
+  // Hash of the uncompressed records, so it stays when a leader changes the codec. It is computed
+  // once; for a long or compressed payload when it is first asked for.
   [[nodiscard]] std::uint64_t content() const {
-    return payload_.size() <= kHashedAtOnce || content_ != 0 ? content_ : hash_content();
+    return content_ != 0 || payload_.size() == 0 ? content_ : hash_content();
   }
-  // Hash of header and content: equal for a typed batch and for one that went through bytes.
+  // Hash of the payload as it is stored.
+  [[nodiscard]] std::uint64_t payload_hash() const {
+    return codec() == Codec::kNone ? content() : hash_payload();
+  }
+  // Hash of header and payload: equal for a typed batch and for one that went through bytes.
   [[nodiscard]] std::uint64_t identity() const;
 
   [[nodiscard]] Offset last_offset() const { return base_offset + last_offset_delta; }
@@ -123,18 +128,22 @@ class Batch : public BatchHeader {
 
   // Equal headers and equal payload hashes.
   friend bool operator==(const Batch& a, const Batch& b) {
-    return a.header() == b.header() && a.readable_ == b.readable_ && a.content() == b.content();
+    return a.header() == b.header() && a.readable_ == b.readable_ &&
+           a.payload_hash() == b.payload_hash();
   }
 
  private:
+  friend class BatchBuilder;  // knows the content without decompressing
+
   static constexpr std::size_t kHashedAtOnce = 4096;
   std::uint64_t hash_content() const;
+  [[nodiscard]] std::uint64_t hash_payload() const;
   // Writes kBatchHeaderBytes.
   void store_header(std::byte* to) const;
 
   bool readable_ = true;
   Bytes payload_;
-  mutable std::uint64_t content_ = 0;  // 0 while that of a long payload was not asked for
+  mutable std::uint64_t content_ = 0;  // 0 until it is computed
 };
 
 // The `records` type of the wire: whole batches one after the other.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/hash.hpp"
 #include "engine/base/varint.hpp"
 #include "engine/protocol/codec.hpp"
 #include "engine/protocol/codec/encoder.hpp"
@@ -152,6 +153,7 @@ Batch BatchBuilder::build() {
   Batch batch(header, options_.codec == Codec::kNone
                           ? Bytes::copy_of(records_)
                           : Bytes::copy_of(compress(options_.codec, records_)));
+  if (options_.codec != Codec::kNone) batch.content_ = hash_bytes(records_);
   batch.crc = batch.computed_crc();
   restart(options_);
   return batch;

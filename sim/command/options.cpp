@@ -131,6 +131,18 @@ std::string missing_subcommand(const CLI::App& app) {
   return fmt::format("logarium {}: a subcommand is required: {}", verb.get_name(), names);
 }
 
+// As an unset variable in a script gives them.
+void warn_of_empty_values(const CLI::App& app) {
+  for (const CLI::Option* option : app.get_options()) {
+    const std::string type = option->get_type_name();
+    const bool optional =
+        option->nonpositional() && (type == "FILE" || type == "TIME" || type == "I/N");
+    if (optional && option->results() == CLI::results_t{""})
+      complain(fmt::format("warning: the value of {} is empty", option->get_name()));
+  }
+  for (const CLI::App* verb : app.get_subcommands()) warn_of_empty_values(*verb);
+}
+
 int parse_and_run(CLI::App& app, int argc, char** argv, const ChosenVerb& chosen) {
   if (const std::string problem = unknown_command(app, argc, argv); !problem.empty()) {
     complain(problem);
@@ -150,6 +162,7 @@ int parse_and_run(CLI::App& app, int argc, char** argv, const ChosenVerb& chosen
     }
     return app.exit(error) == 0 ? 0 : static_cast<int>(ExitCode::kBadInput);
   }
+  warn_of_empty_values(app);
   return static_cast<int>(chosen());
 }
 
@@ -230,6 +243,7 @@ void add_rules_on(CLI::App& app, bool& rules_on) {
 
 void add_ci(CLI::App& app, CiOutput& ci) {
   app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration")
+      ->type_name("FILE")
       ->check(overwritten_input);
   app.add_flag("--github", ci.github, "Print unexpected results as GitHub Actions annotations");
 }

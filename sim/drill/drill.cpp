@@ -303,8 +303,9 @@ void note_weak_acks(Drill& drill) {
 // Without clients that need such a topic, no failure and no risk shows how it would be created.
 void note_unused_internal_topics(Drill& drill) {
   const scenario::ConfigMap& config = drill.steady.cluster.config;
-  const auto add = [&](std::string_view topic, const char* name, std::int64_t min_isr,
-                       std::string_view users) {
+  const auto add = [&](std::string_view topic, const char* name, const char* min_name,
+                       std::int64_t usual_min, std::string_view users) {
+    const std::int64_t min_isr = scenario::config_number(config, min_name, usual_min);
     std::int64_t factor = INT32_MAX;
     for (const auto& [id, own] : broker_values(drill.steady.cluster, name, INT32_MAX))
       factor = std::min(factor, own);
@@ -312,14 +313,14 @@ void note_unused_internal_topics(Drill& drill) {
     const std::int64_t racks = std::ssize(drill.layout.racks());
     const std::int64_t in_one_rack = racks > 1 ? (factor + racks - 1) / racks : 1;
     if (factor - in_one_rack >= min_isr) return;
-    drill.notes.push_back(
-        fmt::format("with {}={} the loss of one {} can stop {}; this scenario has none to show it",
-                    name, factor, factor > min_isr ? "rack" : "broker", users));
+    drill.notes.push_back(fmt::format(
+        "with {}={} and {}={} the loss of one {} can stop {}; this scenario has none to show it",
+        name, factor, min_name, min_isr, factor > min_isr ? "rack" : "broker", users));
   };
-  add(txn::kStateTopic, "transaction.state.log.replication.factor",
-      scenario::config_number(config, "transaction.state.log.min.isr", 2), "transactions");
-  add(group::kOffsetsTopic, "offsets.topic.replication.factor",
-      scenario::config_number(config, "min.insync.replicas", 1), "consumer groups");
+  add(txn::kStateTopic, "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
+      2, "transactions");
+  add(group::kOffsetsTopic, "offsets.topic.replication.factor", "min.insync.replicas", 1,
+      "consumer groups");
 }
 
 void note_topics(Drill& drill, std::string_view note, std::vector<std::string> names) {
@@ -329,6 +330,19 @@ void note_topics(Drill& drill, std::string_view note, std::vector<std::string> n
   names.resize(names.size() - more);
   drill.notes.push_back(fmt::format("{}: {}{}", note, fmt::join(names, ", "),
                                     more > 0 ? fmt::format(" and {} more", more) : ""));
+}
+
+void note_unclean_elections(Drill& drill) {
+  const std::string name = "unclean.leader.election.enable";
+  std::vector<std::string> topics;
+  for (const scenario::Topic& topic : drill.steady.topics) {
+    const scenario::ConfigMap& config =
+        topic.config.contains(name) ? topic.config : drill.steady.cluster.config;
+    if (config.contains(name) && lower_case(config.at(name).text) == "true" && !topic.implied)
+      topics.push_back(topic.name);
+  }
+  note_topics(drill, name + "=true lets two failures in a row lose acknowledged records in",
+              std::move(topics));
 }
 
 // Records without a key stay with one partition for batch.size bytes.
@@ -386,6 +400,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_idle_topics(drill, options.lasts);
   note_brokers_without_rack(drill);
   note_weak_acks(drill);
+  note_unclean_elections(drill);
   if (const std::string_view tight = scenario::tight_setting(drill.steady); !tight.empty())
     drill.notes.push_back(scenario::batches_notice(tight));
   if (drill.steady.sample > 1 && scenario::has_small_buffer(drill.steady))

@@ -173,10 +173,13 @@ class FailureList {
     notes_.push_back(
         fmt::format("no leader is elected while any {} is down; three tolerate one failure",
                     model_.cluster.has_zookeeper() ? "ZooKeeper server" : "controller"));
-    out_.back().loses_quorum = std::ranges::count(layout_.voting_brokers, busiest) > 0;
+    out_.back().loses_quorum = is_needed_voter(busiest);
     if (out_.back().loses_quorum || layout_.voting_brokers.empty()) return;
     add_lost_broker(layout_.voting_brokers.front(), "a broker that the controller quorum needs");
-    out_.back().loses_quorum = true;
+  }
+  [[nodiscard]] bool is_needed_voter(std::int64_t broker) const {
+    return layout_.quorum_racks.size() <= 2 &&
+           std::ranges::count(layout_.voting_brokers, broker) > 0;
   }
 
   void add_lost_broker(std::int64_t id, const std::string& what) {
@@ -186,7 +189,8 @@ class FailureList {
          "power loss of " + what,
          {},
          {},
-         {id}},
+         {id},
+         is_needed_voter(id)},
         fault_at<faults::PowerLoss>(at_, {broker_target(id)}));
   }
 
@@ -205,19 +209,24 @@ class FailureList {
     }
   }
 
-  // Each topic that needs one broker for its min.insync.replicas loses it in some failure.
+  // Each topic that needs one broker for its min.insync.replicas loses it in some failure. A fix
+  // shows its gain only in one that leaves the quorum.
   void add_needed_followers() {
     for (const auto& entry : layout_.topics) {
       const Layout::Topic& topic = entry.second;
       const auto hits = [&](const Failure& one) {
         return topic.is_unavailable_without(one.without_power);
       };
-      if (std::ranges::any_of(out_, hits)) continue;
+      const auto shows = [&](const Failure& one) { return hits(one) && !one.loses_quorum; };
+      if (std::ranges::any_of(out_, shows)) continue;
+      std::optional<std::int64_t> needed;
       for (const auto& [id, broker] : layout_.brokers) {
-        if (!topic.is_unavailable_without({id})) continue;
-        add_lost_broker(id, fmt::format("a replica that a leader of {} needs", entry.first));
-        break;
+        if (topic.is_unavailable_without({id}) &&
+            (!needed || (is_needed_voter(*needed) && !is_needed_voter(id))))
+          needed = id;
       }
+      if (needed && !(is_needed_voter(*needed) && std::ranges::any_of(out_, hits)))
+        add_lost_broker(*needed, fmt::format("a replica that a leader of {} needs", entry.first));
     }
   }
 
@@ -351,6 +360,9 @@ class FailureList {
            {},
            {}},
           fault_at<faults::Pause>(at_, {fmt::format("coordinator({})", group)}));
+      // Only the run shows which broker that is.
+      out_.back().loses_quorum =
+          !layout_.voting_brokers.empty() && is_needed_voter(layout_.voting_brokers.front());
     }
     if (wants("consumer")) {
       if (has_idle_members(group)) {

@@ -122,6 +122,8 @@ void add_settings(const scenario::Model& model, const Impact& impact, Measured& 
     for (const Impact::Reason& reason : wait.reasons) {
       const run::Advice& advice = reason.cause.advice;
       if (advice.setting.empty() || creates_listed_topic(model, advice.setting)) continue;
+      // Durability is not worth a small part of a wait.
+      if (!run::risk_of(advice.setting).empty() && reason.lasted * 10 < wait.total) continue;
       const std::string setting(advice.setting);
       out.settings[setting] = std::max(out.settings[setting], reason.lasted.whole_ms());
       if (const std::string owner = setting_owner(clients, wait, reason); !owner.empty())
@@ -202,8 +204,9 @@ std::vector<Trial> trials_of(const scenario::Model& model, run::Outcome outcome,
     // A second trial only shows that a longer timeout is worse.
     if (!out.empty() && out.back().setting == one.setting) continue;
     out.push_back({one.setting, one.from, one.to, one.settings, one.subject, one.before.whole_ms(),
-                   one.after.whole_ms(), one.effect && one.after < one.before && !one.harmful,
-                   one.problem, one.harmful, one.side_effects});
+                   one.after.whole_ms(),
+                   one.effect && one.after * 20 < one.before * 19 && !one.harmful, one.problem,
+                   one.harmful, one.side_effects});
   }
   return out;
 }

@@ -42,7 +42,14 @@ std::string verdicts(const Comparison& comparison, const VariantResult& one) {
   add(one.pass, run::Verdict::kPass);
   add(one.fail, run::Verdict::kFail);
   add(one.inconclusive, run::Verdict::kInconclusive);
-  return out;
+  const auto misleading = std::ranges::count_if(one.unexpected, [&](const SeedResult& result) {
+    return result.verdict == run::Verdict::kPass && result.seed <= comparison.seeds.last;
+  });
+  if (misleading == 0) return out;
+  return out +
+         (comparison.seeds.size() == 1
+              ? ", not as expected"
+              : fmt::format("; {} not as expected", comparison.seeds.size() - one.as_expected));
 }
 
 // Rows of a mark, a name and one entry for each variant.

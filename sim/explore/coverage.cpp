@@ -1,6 +1,7 @@
 #include "sim/explore/coverage.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "engine/base/note_transaction.hpp"
@@ -27,9 +28,17 @@ struct CoverageObserver final : world::Observer {
 Coverage::Stage stage_of(const run::Run& run, std::size_t fault) {
   using Stage = Coverage::Stage;
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
-  if (outcome.fired == 0) return Stage::kNeverFired;
-  if (outcome.applied == 0) return Stage::kNotApplied;
-  return run::had_effect(run, fault) ? Stage::kEffect : Stage::kHitNothing;
+  if (outcome.fired == 0) return outcome.too_late ? Stage::kTooLate : Stage::kNeverFired;
+  if (outcome.applied > 0 && run::had_effect(run, fault)) return Stage::kEffect;
+  if (run::why_idle(run, fault).contains(scenario::Idle::kUnaffected)) return Stage::kUnaffected;
+  return outcome.applied == 0 ? Stage::kNotApplied : Stage::kHitNothing;
+}
+
+Coverage::Stage further(Coverage::Stage a, Coverage::Stage b) {
+  using enum Coverage::Stage;
+  constexpr std::array kOrder = {kLeftOut,    kNeverFired, kTooLate, kNotApplied,
+                                 kUnaffected, kHitNothing, kEffect};
+  return std::ranges::find(kOrder, a) < std::ranges::find(kOrder, b) ? b : a;
 }
 
 }  // namespace
@@ -39,7 +48,7 @@ void Coverage::add(const Coverage& more) {
   for (const auto& [name, count] : more.marks) marks[name] += count;
   faults.resize(std::max(faults.size(), more.faults.size()));
   for (std::size_t i = 0; i < more.faults.size(); ++i) {
-    faults[i] = std::max(faults[i], more.faults[i]);
+    faults[i] = further(faults[i], more.faults[i]);
   }
   for (const auto& [type, count] : more.injected) injected[type] += count;
   for (const auto& [type, row] : more.states) {
@@ -71,7 +80,7 @@ Coverage cover(run::Run& run, const scenario::Model& model) {
   out.faults.resize(model.faults.size());
   for (std::size_t i = 0; i < planned.size(); ++i) {
     Coverage::Stage& best = out.faults.at(planned[i].origin);
-    best = std::max(best, stage_of(run, i));
+    best = further(best, stage_of(run, i));
   }
   return out;
 }

@@ -18,8 +18,17 @@ namespace logarium::explore {
 
 struct Coverage {
   using Counts = std::map<std::string, std::uint64_t>;
-  // How far a fault got at best.
-  enum class Stage : std::uint8_t { kLeftOut, kNeverFired, kNotApplied, kHitNothing, kEffect };
+  // How far a fault got at best. Results files store the numbers.
+  enum class Stage : std::uint8_t {
+    kLeftOut,
+    kNeverFired,
+    kNotApplied,
+    kHitNothing,
+    kEffect,
+    kTooLate,
+    kUnaffected,
+    kLast = kUnaffected
+  };
 
   std::uint64_t runs = 0;
   Counts marks;                          // by name: the runs that reached it

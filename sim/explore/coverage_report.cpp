@@ -32,7 +32,11 @@ std::string_view why_no_effect(Coverage::Stage stage) {
     case Coverage::Stage::kLeftOut:
       return "no seed drew it";
     case Coverage::Stage::kNeverFired:
-      return "its trigger never came";
+      return run::to_string(scenario::Idle::kNeverFired);
+    case Coverage::Stage::kTooLate:
+      return run::to_string(scenario::Idle::kTooLate);
+    case Coverage::Stage::kUnaffected:
+      return run::to_string(scenario::Idle::kUnaffected);
     case Coverage::Stage::kNotApplied:
       return "it found no target, or the budget excluded it";
     case Coverage::Stage::kHitNothing:

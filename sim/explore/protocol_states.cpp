@@ -44,6 +44,10 @@ struct ClusterNow {
 };
 
 bool elects_quorum_leader(const ClusterNow& now) {
+  if (now.state.has_zookeeper()) {
+    return !now.any_node([](const auto& node) { return node.up && node.leads_ensemble; }) ||
+           !now.any_node([](const auto& node) { return node.controls(); });
+  }
   return now.any_node([](const auto& node) { return node.votes(); }) &&
          !now.any_node(
              [](const auto& node) { return node.quorum_role == note::QuorumRole::kLeader; });

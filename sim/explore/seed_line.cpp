@@ -83,7 +83,7 @@ class LineReader {
     if (value == nullptr) return;
     for (const LineJson& one : *value) {
       ok_ = ok_ && one.is_number_unsigned() &&
-            one.get<std::uint64_t>() <= static_cast<std::uint64_t>(Coverage::Stage::kEffect);
+            one.get<std::uint64_t>() <= static_cast<std::uint64_t>(Coverage::Stage::kLast);
       if (!ok_) return;
       out.push_back(one.get<Coverage::Stage>());
     }

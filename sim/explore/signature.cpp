@@ -96,6 +96,18 @@ std::string with_short_lists(std::string text) {
   return text;
 }
 
+// A limit that every seed exceeds must not hide a rare one, nor that of one topic another's.
+void add_exceeded_limits(const run::Outcome& outcome, const run::Reason& first,
+                         SeedResult& result) {
+  for (const run::Reason& reason : outcome.reasons) {
+    if (reason.exceeded.empty()) continue;
+    const bool further = reason.text() != first.text();
+    if (further) result.reason += "; " + reason.text();
+    if (further || without_particulars(reason.exceeded, outcome) != reason.exceeded)
+      result.signature += " [" + reason.exceeded + "]";
+  }
+}
+
 }  // namespace
 
 std::string without_particulars(std::string_view text, const run::Outcome& names) {
@@ -114,7 +126,7 @@ void name_failure(const run::Outcome& outcome, SeedResult& result) {
   if (outcome.violations.empty()) {
     result.failure = without_particulars(reason.what, outcome);
     result.signature = without_particulars(reason.problem(), outcome);
-    return;
+    return add_exceeded_limits(outcome, reason, result);
   }
   const checkers::Violation& first = outcome.violations.front();
   result.property = first.property.id;

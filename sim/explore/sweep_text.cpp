@@ -98,7 +98,7 @@ std::string group_text(const SweepGroup& group, const std::string& path,
   if (small != nullptr) out += small_text(*small);
   // Of a run that crashes the simulator there is nothing to look at.
   if (group.property == kCrash || result.has_sites) return out;
-  if (small == nullptr || small->file.empty()) {
+  if (small == nullptr || (small->file.empty() && group.failed)) {
     out += fmt::format("  minimise it:   {} shrink {}\n", program, seed);
   }
   return out +

@@ -537,7 +537,7 @@ Silences without_any_ack(const Partition& partition, const Waiter& waiter, Insta
     for (; silence != partition.silences.end() && silence->from < wait.to; ++silence) add(*silence);
     add({partition.acked, now});
   }
-  out.outages = joined(std::move(out.outages));
+  out.outages = without_overlaps(std::move(out.outages));
   return out;
 }
 

@@ -78,12 +78,14 @@ std::vector<Period> Waiter::gaps(Instant now) const {
 
 std::vector<Period> Waiter::periods(Instant now) const { return joined(gaps(now)); }
 
-std::vector<Period> joined(std::vector<Period> periods) {
+namespace {
+
+std::vector<Period> merged(std::vector<Period> periods, bool touching) {
   std::stable_sort(periods.begin(), periods.end(),
                    [](const Period& a, const Period& b) { return a.from < b.from; });
   std::vector<Period> out;
   for (const Period& period : periods) {
-    if (out.empty() || out.back().to < period.from) {
+    if (out.empty() || out.back().to < period.from || (out.back().to == period.from && !touching)) {
       out.push_back(period);
     } else {
       out.back().to = std::max(out.back().to, period.to);
@@ -91,6 +93,14 @@ std::vector<Period> joined(std::vector<Period> periods) {
     }
   }
   return out;
+}
+
+}  // namespace
+
+std::vector<Period> joined(std::vector<Period> periods) { return merged(std::move(periods), true); }
+
+std::vector<Period> without_overlaps(std::vector<Period> periods) {
+  return merged(std::move(periods), false);
 }
 
 Duration time_covered(std::vector<Period> periods) {

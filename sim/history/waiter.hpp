@@ -80,6 +80,8 @@ class Waiter {
 
 // Sorts them and joins those that touch or overlap.
 [[nodiscard]] std::vector<Period> joined(std::vector<Period> periods);
+// The same, but those that only touch stay apart, as two waits with a success between them.
+[[nodiscard]] std::vector<Period> without_overlaps(std::vector<Period> periods);
 // Their total length; a time that several have counts once.
 [[nodiscard]] Duration time_covered(std::vector<Period> periods);
 

@@ -10,6 +10,7 @@
 #include "sim/import/rates.hpp"
 #include "sim/import/servers.hpp"
 #include "sim/import/topics.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::importer {
@@ -46,6 +47,17 @@ Result<> set_racks(Facts& facts, const std::vector<std::string>& racks) {
     }
   }
   return Ok{};
+}
+
+// A measured record size is that on disk, so it must not shrink again.
+void keep_sizes_under_compression(Facts& facts, scenario::Model& model) {
+  for (scenario::Client& client : model.clients) {
+    if (client.kind != scenario::ClientKind::kProducer || !scenario::is_compressed(model, client))
+      continue;
+    client.random_bytes = scenario::Number::constant(1'000'000);
+    facts.notes.add(Notes::Kind::kAssumed, "the value size is that after compression in",
+                    client.topic);
+  }
 }
 
 std::string comment_text(const std::string& note) {
@@ -99,6 +111,7 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
     model.story += " For clients on librdkafka, request.timeout.ms stands for socket.timeout.ms.";
   model.topics = scenario_topics(facts);
   model.clients = scenario_clients(facts);
+  keep_sizes_under_compression(facts, model);
   set_rates(facts, options.rate_max, model);
   facts.notes.add(Notes::Kind::kAssumed,
                   "servers behave as Kafka 4 and start at once, on the default network and disks; "

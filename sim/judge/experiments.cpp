@@ -221,6 +221,45 @@ Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
 
+// The party's wait in each partition of the topic.
+std::map<std::int32_t, Duration> by_partition(const std::vector<Impact::Wait>& waits,
+                                              const Impact::Wait& like) {
+  std::map<std::int32_t, Duration> out;
+  for (const Impact::Wait& wait : waits) {
+    if (wait.topic == like.topic && wait.who == like.who) out[wait.partition] = wait.total;
+  }
+  return out;
+}
+
+Duration longest_of(const std::map<std::int32_t, Duration>& waits) {
+  Duration out;
+  for (const auto& [partition, total] : waits) out = std::max(out, total);
+  return out;
+}
+
+std::string subject_of(const Claim& claim, const std::string& place) {
+  return fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", claim.wait->who),
+                     fmt::arg("partition", place));
+}
+
+// Any change may send records without a key to other partitions, and the wait goes with them. Then
+// this compares the topic's longest waits, and returns true.
+bool follow_moved_wait(const Claim& claim, const Impact& before, const Impact& after,
+                       Experiment& out) {
+  if (claim.list->shown != nullptr || out.after >= out.before) return false;
+  auto earlier = by_partition(before.*claim.list->waits, *claim.wait);
+  const auto later = by_partition(after.*claim.list->waits, *claim.wait);
+  const auto took_over = [&](const auto& one) {
+    return (one.second - earlier[one.first]) * 2 > out.before - out.after &&
+           one.second > out.after + history::kStall;
+  };
+  if (std::ranges::none_of(later, took_over)) return false;
+  out.subject = subject_of(claim, claim.wait->topic);
+  out.before = longest_of(earlier);
+  out.after = longest_of(later);
+  return true;
+}
+
 // Empty when it was stopped.
 std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
                                      const RunOptions& options, const Finisher& finish,
@@ -233,9 +272,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   out.to = value_text(advice, value);
   const scenario::Model resolved = scenario::resolve(model, before.seed).model;
   out.settings = settings_for(resolved, advice, value);
-  out.subject =
-      fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
-                  fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
+  out.subject = subject_of(claim, fmt::format("{}-{}", wait.topic, wait.partition));
   out.before = wait.total;
   const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
   if (!changed) {
@@ -257,6 +294,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     out.after = same.total;
     longest = longest_stretch(same);
   }
+  if (follow_moved_wait(claim, before.impact, after.impact, out)) longest = longest_stretch(wait);
   if (claim.list->waits == &Impact::longest_write) {
     const std::vector<Impact::Wait>& any = after.impact.longest_write;
     out.after = any.empty() ? after.impact.writes.max : any.front().total;

@@ -324,7 +324,7 @@ class ImpactFinder {
     std::vector<std::pair<Period, Party>> outages;
     const auto no_outage = [this](const Phase& phase) { return is_no_outage(phase); };
     for (const auto& [writer, waiter] : partition.waiters) {
-      const std::vector<Period> periods = waiter.periods(now_);
+      const std::vector<Period> periods = history::without_overlaps(waiter.gaps(now_));
       if (periods.empty()) continue;
       const history::ClientId client = run_.history().writers()[writer].client;
       const Party party{PartyKind::kWriter, writer, ref};

@@ -234,15 +234,18 @@ Excess too_much(const Outcome& outcome, const Run& run, const Counter& counter) 
         count.has(Count::kMayFall) || (outcome.lab && count.has(Count::kMayFallInLab));
     const std::string_view where = outcome.lab && name == "duplicates" ? " in the log" : "";
     (converged || !may_fall ? out.definite : out.so_far)
-        .push_back({fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
-                                where, seen_text(counter, name, seen))});
+        .push_back(
+            {.what = fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
+                                 where, seen_text(counter, name, seen)),
+             .exceeded = name});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     std::string problem = pipeline.problem();
     if (problem.empty()) continue;
     // A missing output may still come.
     (converged || pipeline.repeats_too_often() ? out.definite : out.so_far)
-        .push_back({pipeline.name(), std::move(problem)});
+        .push_back(
+            {.what = pipeline.name(), .detail = std::move(problem), .exceeded = pipeline.name()});
   }
   return out;
 }

@@ -74,13 +74,17 @@ void add_triggered_cut_short(Outcome& outcome, const Run& run) {
 
 std::string size_limits(const Records& records, const Run& run) {
   constexpr auto kTooLarge = static_cast<std::int16_t>(protocol::ErrorCode::kMessageTooLarge);
+  const bool per_broker =
+      std::ranges::any_of(run.plan().model.cluster.per_broker,
+                          [](const auto& one) { return one.config.contains("message.max.bytes"); });
   std::set<std::string> limits;
   for (const Records::Producer& one : records.producers) {
     const history::Writer& sent = one.sent;
     if (sent.errors.contains(kTooLarge) && sent.errors.at(kTooLarge) > sent.oversized) {
-      limits.insert(fmt::format(
-          "{}above max.message.bytes of {}",
-          run.hindrances().injected().contains(kTooLarge) ? "injected, or " : "", sent.topic));
+      limits.insert(
+          fmt::format("{}above max.message.bytes of {}{}",
+                      run.hindrances().injected().contains(kTooLarge) ? "injected, or " : "",
+                      sent.topic, per_broker ? ", by default its leader's message.max.bytes" : ""));
     }
     const auto& clients = run.driver().roster().client_of;
     if (sent.oversized == 0 || !clients.contains(NodeIndex(sent.client))) continue;

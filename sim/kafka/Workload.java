@@ -106,7 +106,9 @@ public class Workload implements Runnable {
             ? null : ("key-" + random.nextInt((int) number("keys"))).getBytes();
         byte[] value = new byte[(int) number("bytes")];
         for (int i = 0; i < value.length; i++) value[i] = (byte) ('a' + i % 23);
-        ByteBuffer.wrap(value).putLong(number("application") << 48 | sent);
+        long uid = number("application") << 48 | sent, randomBytes = number("random");
+        ByteBuffer words = ByteBuffer.wrap(value).putLong(uid);
+        while (words.position() + 8 <= randomBytes) words.putLong(mix(mix(uid) + words.position()));
         producer.send(new ProducerRecord<>(work.getProperty("topic"), key, value), count);
         next += number("interval") * (number("poisson") == 0 ? 1 : -Math.log(1 - random.nextDouble()));
       }
@@ -114,6 +116,13 @@ public class Workload implements Runnable {
     StringBuilder line = new StringBuilder("sent " + work.get("name") + " " + sent);
     errors.forEach((code, records) -> line.append(" " + code + " " + records));
     System.out.println(line);
+  }
+
+  // mix64 of engine/base/hash.hpp.
+  private static long mix(long x) {
+    x = (x ^ x >>> 30) * 0xbf58476d1ce4e5b9L;
+    x = (x ^ x >>> 27) * 0x94d049bb133111ebL;
+    return x ^ x >>> 31;
   }
 
   private void consume() {

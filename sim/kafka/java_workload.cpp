@@ -48,6 +48,7 @@ void add_producing(const scenario::Plan& plan, const Client& client, std::int64_
   set("stop", plan.chaos.ns);
   set("records", records > 0 ? records : std::numeric_limits<std::int64_t>::max());
   set("bytes", client.value_size.value());
+  set("random", scenario::random_bytes_of(client));
   set("keys", client.keys ? client.keys->high + 1 : 0);
 }
 

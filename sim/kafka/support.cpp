@@ -87,8 +87,6 @@ void add_configs(const std::string& where, const scenario::ConfigMap& config, Li
     if (name.starts_with("logarium.")) out.push_back(setting + " is no config of Kafka");
     if (name.ends_with("cleanup.policy") && text.find("compact") != std::string::npos)
       out.push_back(setting + ": compacted logs are not followed");
-    if (name == "compression.type" && text.find("producer") == std::string::npos)
-      out.push_back(setting + ": batches that a broker compresses again are not recognised");
   }
 }
 

@@ -188,6 +188,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> failing_fetches(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] Cause slow_link(NodeIndex leader, NodeIndex follower, PartitionRef ref) const;
   [[nodiscard]] Cause awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) const;
   [[nodiscard]] std::optional<Cause> flushing(NodeIndex broker, PartitionRef ref) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
@@ -340,6 +341,8 @@ class Blame {
   mutable std::optional<std::map<std::pair<NodeIndex, NodeIndex>, Lagging>> lagging_;
   // Nothing changes while a Blame lives, and thousands of partitions ask the same.
   mutable std::map<std::pair<NodeIndex, NodeIndex>, world::Obstacle> obstacles_;
+  // By leader and follower: a partition that a reassignment copies between them.
+  mutable std::optional<std::map<std::pair<NodeIndex, NodeIndex>, PartitionRef>> reassigned_;
   mutable std::map<std::string, Members> members_;  // by reader
 };
 

@@ -320,7 +320,11 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   Advice advice =
       shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms, 100);
   advice.other = std::min(advice.other, ConsumerConfig().fetch_max_wait_ms);
-  return {Why::kFetchWait, holder, advice};
+  Cause waiting{Why::kFetchWait, holder, advice};
+  if (config->fetch_max_wait_ms >= config->client.request_timeout_ms)
+    waiting.detail =
+        "the fetch may time out first, as request.timeout.ms is no longer than that wait";
+  return waiting;
 }
 
 }  // namespace logarium::run

@@ -1,7 +1,9 @@
 // Blame: which follower holds a leader's high watermark back.
 #include <algorithm>
 
+#include "engine/metadata/image.hpp"
 #include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/observers/corrupt_batch.hpp"
@@ -90,17 +92,41 @@ std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
   return Cause{Why::kFlush, {}, {"flush.messages", Advice::Scope::kTopic, every, INT64_MAX}};
 }
 
+Cause Blame::slow_link(NodeIndex leader, NodeIndex follower, PartitionRef ref) const {
+  Cause cause{.why = Why::kSlowNetwork, .node = follower, .peer = leader};
+  if (!scene_.world.saturated(leader, follower)) return cause;
+  cause.why = Why::kBandwidth;
+  if (!reassigned_) {
+    reassigned_.emplace();
+    for (const PartitionState& partition : scene_.state.partitions()) {
+      const std::optional<NodeIndex> from = partition.deleted ? std::nullopt : leader_of(partition);
+      const auto* server = from ? checkers::server_at(scene_.world, *from) : nullptr;
+      const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+      const auto* placed = image == nullptr ? nullptr : image->partition(partition.ref);
+      if (placed == nullptr) continue;
+      for (const NodeId id : placed->adding) {
+        const std::optional<NodeIndex> to = scene_.state.server_index(id);
+        if (to && !partition.in(partition.isr, id))
+          reassigned_->try_emplace({*from, *to}, partition.ref);
+      }
+    }
+  }
+  const auto copied = reassigned_->find({leader, follower});
+  if (copied != reassigned_->end() && copied->second != ref)
+    cause.detail = "a reassignment copies another partition over that link";
+  return cause;
+}
+
 // A follower that runs and is reached.
 Cause Blame::awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) const {
   if (auto cause = failing_fetches(leader, follower)) return *cause;
   if (auto cause = full_window(follower, leader, Message::Direction::kResponse)) return *cause;
   if (obstacle(leader, follower) == world::Obstacle::kDelay)
-    return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
+    return slow_link(leader, follower, ref);
   const std::int64_t least = config_of(follower).replica_fetch_min_bytes;
   if (least <= 1) {
     const world::World& world = scene_.world;
-    if (world.saturated(leader, follower))
-      return {.why = Why::kBandwidth, .node = follower, .peer = leader};
+    if (world.saturated(leader, follower)) return slow_link(leader, follower, ref);
     if (world.disk_slowed(follower)) return {Why::kSlowDisk, follower};
     if (auto cause = flushing(follower, ref)) return *cause;
     return {world.slowed(follower) ? Why::kSlowProcess : Why::kFollower, follower};
@@ -203,7 +229,7 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
     return *cause;
   if (reached && obstacle(leader, follower) == world::Obstacle::kDelay) {
     return full_window(follower, leader, Message::Direction::kResponse)
-        .value_or(Cause{.why = Why::kSlowNetwork, .node = follower, .peer = leader});
+        .value_or(slow_link(leader, follower, partition.ref));
   }
   if (auto cause =
           reached ? corrupt_batch(partition, leader, follower) : without_controller(follower))

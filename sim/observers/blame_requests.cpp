@@ -101,7 +101,8 @@ Cause Blame::follow(const Request& request) const {
     if (!leads && partition != nullptr && stuck->why == Why::kSilentBroker &&
         blocker.kind == BlockerKind::kConnection &&
         ((blocker.connects_again && !reaches_any(request.client)) ||
-         (scene_.world.paused(*broker) && blocker.lookups_wait_for == blocker.node)))
+         ((blocker.connects_again || scene_.world.paused(*broker)) &&
+          blocker.lookups_wait_for == blocker.node)))
       stuck->why = Why::kStaleConnect;
     return *stuck;
   }

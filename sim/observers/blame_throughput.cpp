@@ -307,8 +307,7 @@ Cause Blame::of_replication(PartitionRef ref) const {
   const Lagging behind = lagging_at(*leader, *leader);
   if (!behind.flows) return cause;
   if (auto full = full_window(*follower, *leader, Message::Direction::kResponse)) return *full;
-  if (scene_.world.saturated(*leader, *follower))
-    return {.why = Why::kBandwidth, .node = follower, .peer = leader};
+  if (scene_.world.saturated(*leader, *follower)) return slow_link(*leader, *follower, ref);
   return {Why::kReplicaFetchSize, follower,
           lowest(configured("replica.fetch.max.bytes", *follower), behind.partitions,
                  {configured("replica.fetch.response.max.bytes", *follower),

@@ -333,6 +333,8 @@ Json outcome_json(const Outcome& outcome) {
   json["expected"] = outcome.expected;
   json["reasons"] = Json::array();
   for (const Reason& reason : outcome.reasons) json["reasons"].push_back(reason.text());
+  if (!outcome.as_expected && outcome.reasons.empty() && outcome.violations.empty())
+    json["reasons"].push_back(reason_of(outcome).text());
   json["remarks"] = outcome.remarks;
   json["properties"] = properties_json(outcome);
   json["excuses"] = Json::array();

@@ -448,6 +448,7 @@ class Builder {
                        ? workload::ProducerLoad::Spacing::kPoisson
                        : workload::ProducerLoad::Spacing::kConstant;
     load.record_bytes = static_cast<std::int32_t>(client.value_size.value());
+    load.random_bytes = static_cast<std::size_t>(random_bytes_of(client));
     if (client.keys) {
       const bool zipf = client.keys->shape == Number::Shape::kZipf;
       load.keys =

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/config/value_text.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario {
@@ -74,6 +75,25 @@ std::string uncounted_outputs(const Model& model, const Client& copier) {
   if (std::any_of(model.clients.begin(), model.clients.end(), reads)) return {};
   return "inputs lost and doubled are counted only if a consumer reads all of " + copier.topic +
          " with isolation.level=read_committed";
+}
+
+bool is_compressed(const Model& model, const Client& producer) {
+  // Empty if the config is not set.
+  const auto compresses = [](const ConfigMap& config) -> std::optional<bool> {
+    const auto given = config.find("compression.type");
+    if (given == config.end()) return std::nullopt;
+    const std::string codec = lower_case(given->second.text);
+    return codec != "none" && codec != "producer" && codec != "uncompressed";
+  };
+  const auto topic = std::ranges::find(model.topics, producer.topic, &Topic::name);
+  const auto own = topic == model.topics.end() ? std::nullopt : compresses(topic->config);
+  return compresses(producer.config).value_or(false) ||
+         own.value_or(compresses(model.cluster.config).value_or(false));
+}
+
+std::int64_t random_bytes_of(const Client& producer) {
+  const std::int64_t ppm = producer.random_bytes ? producer.random_bytes->value() : 0;
+  return producer.value_size.value() * ppm / 1'000'000;
 }
 
 bool is_transactional(const Client& client) {

@@ -204,6 +204,8 @@ std::string client_text(const Client& client) {
   if (produces) {
     std::string load = fmt::format("{} in total, values of {}", in_words(client.rate, Unit::kRate),
                                    in_words(client.value_size, Unit::kBytes));
+    if (client.random_bytes)
+      load += fmt::format(" ({} random)", in_words(*client.random_bytes, Unit::kShare));
     if (client.keys) load += ", keys " + in_words(*client.keys, Unit::kCount);
     if (client.records != Number::constant(0)) {
       load += fmt::format(", at most {} records each", in_words(client.records, Unit::kCount));

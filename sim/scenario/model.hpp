@@ -181,6 +181,7 @@ struct Client {
   Number rate = Number::constant(100 * 3600);  // of all `count` together
   Number records = Number::constant(0);        // at most so many per producer; 0: no limit
   Number value_size = Number::constant(100);
+  std::optional<Number> random_bytes;  // share of each value; empty: none
   SpacingKind spacing = SpacingKind::kConstant;
   std::optional<Number> keys;               // key number, drawn per record; empty: no keys
   Number tombstones = Number::constant(0);  // share of records that delete their key

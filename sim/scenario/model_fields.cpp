@@ -293,6 +293,8 @@ void Client::fields_of(int which, Visitor& v) {
              kZeroOrMore);
     v.number({"value size", "Size of each record's value; a distribution is drawn once per run."},
              value_size, {Unit::kBytes, 8, 16 << 20});
+    v.number({"random bytes", "Share of each value that does not compress; by default none."},
+             random_bytes, {Unit::kShare, 0, 1'000'000});
     v.number(
         {"keys", "A record's key: {\"zipf\": n}, or {\"uniform\": [0, n]}; by default no key."},
         keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});

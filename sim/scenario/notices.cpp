@@ -304,6 +304,18 @@ void add_slowed_members(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+void add_compressed_values(const Model& model, std::vector<std::string>& out) {
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kProducer || client.random_bytes ||
+        !is_compressed(model, client))
+      continue;
+    out.push_back(printable(fmt::format(
+        R"(compression shrinks the values in {} to almost nothing; set "random bytes" of its )"
+        "producers to the share that remains of your data",
+        client.topic)));
+  }
+}
+
 void add_other_mode(const Cluster& cluster, std::vector<std::string>& out) {
   ConfigMap all = cluster.config;
   for (const BrokerOverride& one : cluster.per_broker)
@@ -521,6 +533,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_defaults_of_topics(model, out);
   add_defaults_of_created_topics(model, out);
   add_slowed_members(model, out);
+  add_compressed_values(model, out);
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);
   add_fetch_wait(model.cluster, out);

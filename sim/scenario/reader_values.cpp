@@ -446,12 +446,6 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
   }
   if (server) broker.fields(reader);
   const bool of_topic = server || kind == ConfigKind::kTopic;
-  // Checkers know a record by the batch that it came in; a leader that packs it anew hides it.
-  if (of_topic && name == "compression.type" && value != "producer") {
-    return "config compression.type is \"" + value +
-           "\"; a simulation supports only producer (it identifies records by the bytes of their "
-           "batch)";
-  }
   if (of_topic) topic.fields(reader);
   if (kind == ConfigKind::kProducer) producer.fields(reader);
   if (kind == ConfigKind::kConsumer) consumer.fields(reader);

@@ -151,6 +151,11 @@ std::string ids_text(std::vector<std::int64_t> ids) {
 
 void complete_servers(Model& model, Findings& findings) {
   Cluster& cluster = model.cluster;
+  for (std::size_t i = 0; i < model.topics.size(); ++i) {
+    Topic& topic = model.topics[i];
+    if (!topic.assignment.empty() && !findings.known(fmt::format("topics[{}].partitions", i)))
+      topic.partitions = Number::constant(std::ssize(topic.assignment));
+  }
   if (cluster.broker_ids.empty() && !findings.known("cluster.brokers")) {
     take_ids_from_assignments(model);
   }

@@ -30,7 +30,9 @@ client::ProduceRecord copy_of(const protocol::RecordView& record, Uid uid) {
        header(kSourceOffset, static_cast<std::uint64_t>(record.offset.value()))}};
   if (record.key) copy.key = Bytes::copy_of(*record.key);
   if (record.value) {
-    copy.value = workload::make_value(uid, std::max(record.value->size(), workload::kUidBytes));
+    const bool whole = record.value->size() >= workload::kUidBytes;
+    copy.value = workload::make_value(uid, std::max(record.value->size(), workload::kUidBytes),
+                                      whole ? workload::random_bytes_in(*record.value) : 0);
   } else {
     copy.headers.push_back(header(workload::kUidHeader, uid));
   }

@@ -150,9 +150,10 @@ std::size_t check_limits(const scenario::SitesExpect& expect, const run::SitesOu
         out.expectation_failed = out.expectation_failed || definite;
         out.reasons.insert(
             definite ? out.reasons.begin() : out.reasons.end(),
-            {fmt::format("expected {}, saw {}", wanted,
-                         scenario::counts_time(name) ? to_string(milliseconds(seen->second))
-                                                     : std::to_string(seen->second))});
+            {.what = fmt::format("expected {}, saw {}", wanted,
+                                 scenario::counts_time(name) ? to_string(milliseconds(seen->second))
+                                                             : std::to_string(seen->second)),
+             .exceeded = upper ? name : ""});
       } else if (upper && lacks_records(name, across, out.lab)) {
         out.reasons.push_back({fmt::format("cannot decide \"{}\"", wanted),
                                "a lab leaves out records that were sent with acks=0"});

@@ -109,7 +109,7 @@ void ProducerApplication::send(const Now& now, Calls& out) {
     const bool deletes = load_.tombstones_ppm > 0 && random_.chance_ppm(load_.tombstones_ppm);
     const auto bytes =
         deletes ? std::nullopt : std::optional(static_cast<std::size_t>(load_.record_bytes));
-    call->records.push_back(record_of(uid, std::move(key), bytes));
+    call->records.push_back(record_of(uid, std::move(key), bytes, load_.random_bytes));
   }
   out.add(CommandId(next_command_++), std::move(call));
 }

@@ -23,6 +23,7 @@ struct ProducerLoad {
   std::int32_t turn = 0;
   enum class Spacing : std::uint8_t { kConstant, kPoisson } spacing = Spacing::kConstant;
   std::int32_t record_bytes = 100;  // of the value, at least 8
+  std::size_t random_bytes = 0;     // those of them that do not compress
   enum class Keys : std::uint8_t { kNone, kUniform, kZipf } keys = Keys::kNone;
   std::uint32_t key_count = 1000;
   std::uint32_t tombstones_ppm = 0;   // share of records without a value, among those with a key

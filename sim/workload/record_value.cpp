@@ -6,6 +6,9 @@
 #include <memory>
 #include <span>
 
+#include "engine/base/hash.hpp"
+#include "engine/protocol/codec/big_endian.hpp"
+
 namespace logarium::workload {
 namespace {
 
@@ -19,16 +22,22 @@ constexpr auto kFiller = [] {
   return filler;
 }();
 
+using protocol::load_big_endian, protocol::store_big_endian;
+
+// Workload.java writes the same words.
+std::uint64_t random_word(Uid uid, std::size_t at) { return mix64(mix64(uid) + at); }
+
 }  // namespace
 
-Bytes make_value(Uid uid, std::size_t size) {
+Bytes make_value(Uid uid, std::size_t size, std::size_t random_bytes) {
   ENSURE(size >= kUidBytes);
   auto storage = std::make_shared_for_overwrite<std::byte[]>(size);
   const std::span value(storage.get(), size);
-  for (std::size_t i = 0; i < kUidBytes; ++i) {
-    value[i] = static_cast<std::byte>(uid >> (8 * (kUidBytes - 1 - i)));
-  }
-  for (std::size_t at = kUidBytes; at < size;) {
+  store_big_endian(value.data(), uid);
+  std::size_t at = kUidBytes;
+  for (; at + kUidBytes <= std::min(size, random_bytes); at += kUidBytes)
+    store_big_endian(value.data() + at, random_word(uid, at));
+  while (at < size) {
     const std::size_t from = at % kFiller.size();
     const std::size_t length = std::min(size - at, kFiller.size() - from);
     std::memcpy(value.data() + at, kFiller.data() + from, length);
@@ -37,19 +46,24 @@ Bytes make_value(Uid uid, std::size_t size) {
   return {std::move(storage), size};
 }
 
+std::size_t random_bytes_in(ByteView value) {
+  const Uid uid = load_big_endian<Uid>(value.data());
+  std::size_t at = kUidBytes;
+  while (at + kUidBytes <= value.size() &&
+         load_big_endian<std::uint64_t>(value.data() + at) == random_word(uid, at))
+    at += kUidBytes;
+  return at;
+}
+
 std::optional<Uid> read_value(ByteView value) {
   if (value.size() < kUidBytes) return std::nullopt;
-  Uid uid = 0;
-  for (std::size_t i = 0; i < kUidBytes; ++i) {
-    uid = (uid << 8) | std::to_integer<std::uint64_t>(value[i]);
-  }
-  for (std::size_t at = kUidBytes; at < value.size();) {
+  for (std::size_t at = random_bytes_in(value); at < value.size();) {
     const std::size_t from = at % kFiller.size();
     const std::size_t length = std::min(value.size() - at, kFiller.size() - from);
     if (std::memcmp(value.data() + at, kFiller.data() + from, length) != 0) return std::nullopt;
     at += length;
   }
-  return uid;
+  return load_big_endian<Uid>(value.data());
 }
 
 std::optional<Uid> uid_of(const protocol::RecordView& record) {

@@ -1,6 +1,7 @@
 #pragma once
-// What the simulated producers write: 8 bytes uid (big-endian), then a filler that depends on the
-// position only, so that a reader can tell a damaged value from a good one.
+// What the simulated producers write: 8 bytes uid (big-endian), any number of words that look
+// random and depend on the uid, then a filler that depends on the position only. So a reader can
+// tell a damaged value from a good one. A codec removes the filler.
 
 #include <cstdint>
 #include <optional>
@@ -14,8 +15,10 @@ namespace logarium::workload {
 
 inline constexpr std::size_t kUidBytes = 8;
 
-// REQUIRES: size >= kUidBytes.
-[[nodiscard]] Bytes make_value(Uid uid, std::size_t size);
+// Up to `random_bytes` of it, including the uid, do not compress. REQUIRES: size >= kUidBytes.
+[[nodiscard]] Bytes make_value(Uid uid, std::size_t size, std::size_t random_bytes = 0);
+// The position at which its filler begins. REQUIRES: it has kUidBytes or more.
+[[nodiscard]] std::size_t random_bytes_in(ByteView value);
 // Empty when the value was not made by make_value.
 [[nodiscard]] std::optional<Uid> read_value(ByteView value);
 // A tombstone has no value: its uid stands in a header of this name.

@@ -22,6 +22,14 @@ Duration transfer(std::int64_t bytes, std::int64_t bytes_per_second) {
           bytes % bytes_per_second * (kSecond / 1000) / bytes_per_second * 1000};
 }
 
+// A prefix, or a prefix and a suffix with "*" between them.
+bool matches(std::string_view path, std::string_view pattern) {
+  const std::string_view prefix = pattern.substr(0, pattern.find('*'));
+  if (!path.starts_with(prefix)) return false;
+  return prefix == pattern ||
+         path.substr(prefix.size()).ends_with(pattern.substr(prefix.size() + 1));
+}
+
 bool is_sync(const FileOp& op) {
   return op.kind == FileOpKind::kSync || op.kind == FileOpKind::kSyncDir;
 }
@@ -260,7 +268,7 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
       const auto opened = paths_.find(op.file);
       const std::string& path =
           op.path.empty() && opened != paths_.end() ? opened->second : op.path;
-      if (!path.starts_with(fault.path_prefix)) continue;
+      if (!matches(path, fault.path_prefix)) continue;
     }
     if (fault.ppm < 1'000'000 && !random_.chance_ppm(fault.ppm)) continue;
     count(id, counts);
@@ -428,7 +436,7 @@ std::int64_t Disk::wipe() {
 std::string Disk::rot(std::string_view prefix) {
   std::vector<std::string> candidates;
   for (std::string& path : files_.files()) {
-    if (path.starts_with(prefix) && files_.file(files_.find(path)).size() > 0) {
+    if (matches(path, prefix) && files_.file(files_.find(path)).size() > 0) {
       candidates.push_back(std::move(path));
     }
   }

@@ -142,6 +142,16 @@ def test_java_clients_beside_simulated_ones():
         check(column['runs'][0]['without_writes_s'] > 0, column)
 
 
+@with_each('simulated', 'java')
+def test_leaders_compress_random_values_again(clients):
+    topic = {**TOPIC, 'config': {**TOPIC['config'], 'compression.type': 'gzip'}}
+    writer = {'producer': {**PRODUCER['producer'], 'random bytes': '50%',
+                           'config': {'compression.type': 'lz4', 'linger.ms': 200}}}
+    result = run(*on_kafka(), '--clients', clients, topics=[topic], clients=[writer, GROUP])
+    has(result['counts'], lost=0, skipped=0)
+    check(result['counts']['acked'] > 300, result['counts'])
+
+
 def test_prediction_beside_measurement():
     table = run('--on', 'simulator,kafka', '--kafka-home', home(), '--seeds', '1..3', '--runs', '1',
                 verb='compare', faults=[{'at': '3s', 'for': '9s', 'crash': 'leader(orders-0)'}])

@@ -29,6 +29,19 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_a_fix_is_tested_in_a_failure_that_leaves_the_quorum(self):
+        topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 3}}
+        text = call(['drill'], {'cluster': {'controllers': 1, 'roles': 'combined'},
+                                'topics': [topic], 'clients': [KEYED, member()]},
+                    '--only', 'broker', '--only', 'coordinator').stdout
+        self.assertRegex(text, r'tested \(broker 2 lost\): t waits \d\d?\.\d s instead of 6\d')
+
+    def test_a_note_names_the_topics_with_unclean_elections(self):
+        name = 'unclean.leader.election.enable'
+        text = report('broker', '--no-advice', cluster={'config': {name: True}},
+                      topics=[TWO, {'name': 'safe', 'config': {name: False}}])
+        self.assertIn('lose acknowledged records in: t\n', text)
+
     def test_the_lost_broker_has_the_partition_that_the_keys_use(self):
         one_key = producer('u', rate='10/s', keys={'uniform': [0, 0]})
         for assignment, broker in ([[4], [5]], 5), ([[5], [4]], 4):

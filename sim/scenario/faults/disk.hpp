@@ -10,8 +10,8 @@
 namespace logarium::scenario::faults {
 
 inline void path_key(Visitor& v, std::string& path) {
-  v.text({"path", "Path prefix of the affected files; by default all files."}, path,
-         TextKind::kFree);
+  v.text({"path", "Path prefix of the affected files, or PREFIX*SUFFIX; by default all files."},
+         path, TextKind::kFree);
 }
 
 struct LastingDiskFault : NodeFault {

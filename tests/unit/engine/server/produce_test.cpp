@@ -240,7 +240,7 @@ TEST_CASE("compression.type: a topic stores what it was sent, or packs it anew")
     ProduceLab plain;
     const Batch batch = batch_of(values, {.codec = sent});
     plain.put(batch);
-    CHECK(plain.stored(0).content() == batch.content());
+    CHECK(plain.stored(0).payload_hash() == batch.payload_hash());
     CHECK(plain.stored(0).codec() == sent);
     ProduceLab gzip(Properties{{"compression.type", "gzip"}});
     protocol::BatchOptions options{.codec = sent};
@@ -254,6 +254,8 @@ TEST_CASE("compression.type: a topic stores what it was sent, or packs it anew")
     CHECK(repacked.producer_id == ProducerId(9));
     CHECK(repacked.base_sequence == Sequence(0));
     CHECK(values_of(repacked) == values);
+    CHECK(repacked.content() == batch.content());
+    CHECK(Batch(repacked.header(), repacked.payload()).content() == batch.content());
     ProduceLab plainly(Properties{{"compression.type", "uncompressed"}});
     plainly.put(batch);
     CHECK(plainly.stored(0).codec() == Codec::kNone);

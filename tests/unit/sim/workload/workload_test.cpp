@@ -89,6 +89,20 @@ TEST_CASE("values carry their uid and show damage") {
   CHECK_FALSE(read_value(damaged).has_value());
 }
 
+TEST_CASE("values with random bytes show damage anywhere") {
+  const Uid uid = make_uid(3, 7);
+  for (const std::size_t random : {0U, 15U, 16U, 50U, 100U}) {
+    const Bytes value = make_value(uid, 100, random);
+    CHECK(read_value(value.view()) == uid);
+    CHECK(random_bytes_in(value.view()) == std::max(random / 8 * 8, kUidBytes));
+    for (std::size_t at = kUidBytes; at < value.size(); ++at) {
+      std::vector<std::byte> damaged(value.view().begin(), value.view().end());
+      damaged[at] ^= std::byte{1};
+      CHECK_FALSE(read_value(damaged).has_value());
+    }
+  }
+}
+
 TEST_CASE("keys come from the given number of keys") {
   for (const auto kind : {ProducerLoad::Keys::kUniform, ProducerLoad::Keys::kZipf}) {
     ProducerLoad load;

@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""Records that producers or leaders compress: their bytes, and their fate. Runs $LOGARIUM."""
+
+import json
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import PROGRAM, SCENARIOS, Case, call, producer, run
+
+CODECS = 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'
+NOTE = 'compression shrinks the values in t to almost nothing'
+
+
+def chaos(seconds):
+    return [{'chaos': f'{seconds}s'}, {'heal': 'all'}]
+
+
+def library_run(name, codec):
+    done = subprocess.run([PROGRAM, 'run', SCENARIOS / name, '--json', '--set',
+                           f'topic:compression.type={codec}'], capture_output=True, check=False)
+    return json.loads(done.stdout)
+
+
+class Leaders(Case):
+    def test_a_retry_is_known_in_any_codec(self):
+        for codec in CODECS:
+            for idempotent, twice in (True, 0), (False, 1):
+                config = {'compression.type': 'lz4', 'enable.idempotence': idempotent}
+                result = run(topics=[{'name': 't', 'config': {'compression.type': codec}}],
+                             clients=[producer(rate='2/s', config=config),
+                                      {'consumer': {'assign': 't'}}], phases=chaos(5),
+                             faults=[fault(2, 'filter', {'api': 'Produce', 'count': 1,
+                                                         'messages': 'response'})])
+                self.assertEqual((result['verdict'], result['counts']['stored twice'],
+                                  result['counts']['lost']), ('pass', twice, 0), codec)
+
+    def test_violations_and_losses_still_show(self):
+        for name in ('properties/k4-read-twice.json', 'properties/k3-offset-given-twice.json',
+                     'properties/t2-aborted-and-read.json', 'loss/unclean-election.json'):
+            plain, packed = library_run(name, 'producer'), library_run(name, 'zstd')
+            self.assertEqual(packed['verdict'], 'fail', name)
+            self.assertEqual({one['id'] for one in packed['violations']},
+                             {one['id'] for one in plain['violations']}, name)
+            self.assertEqual(packed['counts']['lost'] > 0, plain['counts']['lost'] > 0, name)
+
+
+class Bytes(Case):
+    def fills_at(self, writer=None, topic=None, **more):
+        """When 100 records of 10 KiB per second have filled a disk of 4 MiB."""
+        text = call(['run'], {
+            'disk': {'capacity': '4MiB'}, 'phases': [*chaos(20), {'quiesce': '1s'}],
+            'topics': [{'name': 't', 'assignment': [[1]], 'config': topic or {}}],
+            'clients': [producer(rate='100/s', config=writer or {}, **{'value size': '10KiB'},
+                                 **more)]}).stdout
+        full = [float(line.split()[0]) for line in text.splitlines() if 'broker-1 exits' in line]
+        return (full[0] if full else None), NOTE in text
+
+    def test_the_random_share_stays(self):
+        zstd = {'compression.type': 'zstd'}
+        for place in 'writer', 'topic':
+            for share, seconds in ('100%', 4.1), ('50%', 8):
+                at, noted = self.fills_at(**{place: zstd, 'random bytes': share})
+                self.assertAlmostEqual(at, seconds, delta=seconds / 15)
+                self.assertFalse(noted)
+            self.assertEqual(self.fills_at(**{place: zstd}), (None, True))
+        self.assertEqual(self.fills_at(), (4.1, False))
+
+    def test_an_import_keeps_the_codec_and_the_size(self):
+        with tempfile.TemporaryDirectory() as folder:
+            path = pathlib.Path(folder, 'topics.txt')
+            path.write_text(''.join(
+                f'Topic: {name}\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: {config}\n'
+                f'\tTopic: {name}\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n'
+                for name, config in (('a', 'compression.type=lz4'), ('b', ''))))
+            text = subprocess.check_output([PROGRAM, 'scenario', 'import', '--describe', path],
+                                           text=True, stderr=subprocess.DEVNULL)
+        model = json.loads(text[text.index('\n{'):])
+        self.assertEqual(model['topics'][0]['config'], {'compression.type': 'lz4'})
+        self.assertEqual([one['producer'].get('random bytes') for one in model['clients'][:2]],
+                         ['100%', None])
+
+
+if __name__ == '__main__':
+    unittest.main()
