@@ -112,6 +112,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
           check_static(step, id, member.id, member.instance_id.has_value(), were_static, findings);
           if (!member.join && !member.sync)
             check_timer(step, id, member.session, "session", findings);
+          if (member.sync) check_held_sync(step, group, findings);
         }
         const std::pair key(group.number(), group.generation());
         // Only a group that had no members waits for further ones.
@@ -162,6 +163,15 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     report(findings, step.at,
            {fmt::format("group {} would wait for a silent member for ever", group),
             fmt::format("a timeout for the member's {}", what), "no timer"});
+  }
+
+  void check_held_sync(const ServerStep& step, const group::Group& group,
+                       Findings& findings) const {
+    if (group.state() == group::Group::State::kCompletingRebalance) return;
+    report(
+        findings, step.at,
+        {fmt::format("group {} holds a SyncGroup although no assignment is on its way", group.id()),
+         "a response when the group leaves CompletingRebalance", "a member that still waits"});
   }
 
   void check_incomplete(const ServerStep& step, const group::Group& group,

@@ -74,7 +74,8 @@ inline constexpr Property kCompaction{"R18", "compaction keeps the last value of
                                       "tombstones stay for delete.retention.ms."};
 inline constexpr Property kRecovery{
     "R19", "a restart keeps what the disk kept",
-    "All written records survive a crash, and all synced records survive a power loss."};
+    "All written records survive a crash, and all synced records survive a power loss. A broker "
+    "takes records for synced only when the disk has them, and their file's name."};
 inline constexpr Property kTruncation{"R20", "in-sync replicas do not cut committed records",
                                       "A member of the ISR never truncates committed records."};
 inline constexpr Property kTrueEnds{
@@ -92,7 +93,8 @@ inline constexpr Property kProducerState{
     "R24", "producer state matches the log",
     "After a restart or a truncation, a replica's producer epochs, sequences, timestamps, and open "
     "and aborted "
-    "transactions agree with the last 32 batches of its log, or 128 with transactions."};
+    "transactions agree with the last 32 batches of its log, or 128 with transactions. Compaction "
+    "keeps a producer's last batch, and each marker whose transaction has a batch left."};
 inline constexpr Property kResponsesMatchLog{
     "R25", "responses match the log",
     "A broker's responses to ListOffsets, OffsetForLeaderEpoch, DeleteRecords and WriteTxnMarkers, "

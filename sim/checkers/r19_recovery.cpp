@@ -9,9 +9,12 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/log/log.hpp"
+#include "engine/log/paths.hpp"
+#include "engine/replica/partition.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -66,7 +69,46 @@ class Recovery final : public CheckerOf<Recovery> {
     }
   }
 
+  // A missing sync loses records only if the power fails before the kernel's writeback.
+  void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
+    constexpr std::size_t kLogsMax = 4;
+    const std::set<PartitionRef>& logs = opened_[step.at.node];
+    PartitionRef& last = audited_[step.at.node];
+    for (std::size_t i = 0; i < std::min(kLogsMax, logs.size()); ++i) {
+      const auto next = logs.upper_bound(last);
+      last = next == logs.end() ? *logs.begin() : *next;
+      const replica::Partition* replica = last == kMetadataPartition ? nullptr : step.replica(last);
+      if (replica != nullptr) check_synced(step, replica->log(), findings);
+    }
+  }
+
  private:
+  // The segment with the last synced record.
+  static void check_synced(const ServerStep& step, const log::Log& log, Findings& findings) {
+    const PartitionRef ref = log.identity().partition;
+    if (!log.ready() ||
+        log.synced_end() <= std::max(log.log_start(), step.state.find(ref)->compacted_below))
+      return;
+    const std::size_t at = log.segments().find(log.synced_end() - 1);
+    const log::Segment& segment = log.segments()[at];
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const std::string path =
+        log::file_path(log.identity().directory, segment.base, log::kLogSuffix);
+    const auto inode = files.find(path);
+    if (segment.size == 0 || inode == world::FileSystem::kNone) return;
+    const bool whole = log.synced_end() >= log.segments().upper_bound(at, log.pending_end());
+    const std::int64_t unsynced = whole ? files.file(inode).unsynced_bytes() : 0;
+    if (unsynced == 0 && !files.is_new_name(path)) return;
+    tell(
+        kRecovery, step, ref, findings,
+        {fmt::format("{} takes records of {} for synced that a power loss would remove",
+                     name_of(step.state.node(step.at.node).id), name_of(ref)),
+         fmt::format("records below offset {} on stable storage", log.synced_end().value()),
+         unsynced > 0
+             ? fmt::format("{} unsynced bytes in segment {}", unsynced, segment.base.value())
+             : fmt::format("segment {} in a directory that was not synced", segment.base.value())});
+  }
+
   // Recovery truncates a segment at a batch whose CRC is wrong. So a flipped bit that is still in
   // its segment explains no loss.
   static bool rot_explains(const ClusterState& state, const world::World& world, NodeIndex index,
@@ -149,6 +191,7 @@ class Recovery final : public CheckerOf<Recovery> {
   std::vector<std::pair<Scope, Words>> after_rot_;  // losses in this event
   std::map<NodeIndex, std::map<PartitionRef, Promise>> promised_;
   std::map<NodeIndex, std::set<PartitionRef>> opened_;  // since the last start
+  std::map<NodeIndex, PartitionRef> audited_;           // last
   std::map<NodeIndex, int> flipped_;  // bits of its disk, whose damage has not shown yet
 };
 

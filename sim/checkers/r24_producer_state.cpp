@@ -10,8 +10,10 @@
 #include "engine/log/log.hpp"
 #include "engine/protocol/control.hpp"
 #include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/compacted_producers.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -157,15 +159,18 @@ std::optional<StateMismatch> compare_aborts(const ImpliedState& implied, const l
 class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
  public:
   [[nodiscard]] Property property() const override { return kProducerState; }
-  // A truncation that reads the disk ends without a note. The last three are later chances to look.
+  // A truncation that reads the disk ends without a note, so later notes are chances to look.
   [[nodiscard]] NoteSet interests() const override {
     return NoteSet::of<note::ReplicaOpened, note::Truncated, note::BecameLeader,
-                       note::BecameFollower, note::UnstableFrom>();
+                       note::BecameFollower, note::UnstableFrom, note::SegmentCompacted>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
     const auto* opened = note.get_if<note::ReplicaOpened>();
     const auto* truncated = note.get_if<note::Truncated>();
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
+      compacted_.push_back(*compacted);
+    if (truncated != nullptr) rolled_back_.emplace(at.node, truncated->partition);
     if (opened == nullptr && truncated == nullptr) return;
     const PartitionRef ref = opened ? opened->partition : truncated->partition;
     if (truncated != nullptr && truncated->to > truncated->from) started_over_.insert(ref);
@@ -182,9 +187,25 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
       return true;
     });
     started_over_.clear();
+    for (const note::SegmentCompacted& one : std::exchange(compacted_, {}))
+      check_compacted(state, world, at, one, findings);
   }
 
  private:
+  void check_compacted(const ClusterState& state, const world::World& world,
+                       const ClusterState::At& at, const note::SegmentCompacted& one,
+                       Findings& findings) {
+    const bool rolled_back = rolled_back_.erase({at.node, one.partition}) > 0;
+    const auto step = ServerStep::of(state, world, at);
+    const log::Log* log = log_of(world, at.node, one.partition);
+    auto wrong = step && log ? lost_to_compaction(world.files(at.node), *log, one, rolled_back)
+                             : std::nullopt;
+    if (!wrong) return;
+    wrong->explanation = fmt::format("the compaction of {} on {} {}", name_of(one.partition),
+                                     name_of(state.node(at.node).id), wrong->explanation);
+    tell(kProducerState, *step, one.partition, findings, *std::move(wrong));
+  }
+
   void check(const ClusterState& state, const world::World& world, const ClusterState::At& at,
              const log::Log& log, Findings& findings) const {
     const PartitionState& partition = *state.find(log.identity().partition);
@@ -221,8 +242,10 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
             wrong->expected, wrong->seen, records_of(partition)});
   }
 
-  std::map<NodeIndex, std::set<PartitionRef>> rebuilt_;  // and not compared yet
-  std::set<PartitionRef> started_over_;                  // in this event
+  std::map<NodeIndex, std::set<PartitionRef>> rebuilt_;       // and not compared yet
+  std::set<PartitionRef> started_over_;                       // in this event
+  std::vector<note::SegmentCompacted> compacted_;             // the same
+  std::set<std::pair<NodeIndex, PartitionRef>> rolled_back_;  // since their last compaction
 };
 
 }  // namespace

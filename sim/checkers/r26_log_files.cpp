@@ -75,7 +75,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
               .value();
       const replica::Partition* replica = step.replica(broker.last);
       if (replica == nullptr) continue;
-      check_segments(step, replica->log(), findings);
+      check_segments(step, replica->log(), broker.just_opened.contains(broker.last), findings);
       check_checkpoints(step, replica->log(), broker.compacted[broker.last], findings);
       if (broker.just_opened.erase(broker.last) > 0 && !broker.disk_failed)
         check_leftovers(step, replica->log(), findings);
@@ -244,7 +244,8 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
   }
 
   // The oldest and the newest segments, and those around the end of the compacted part.
-  static void check_segments(const ServerStep& step, const log::Log& log, Findings& findings) {
+  static void check_segments(const ServerStep& step, const log::Log& log, bool recovered,
+                             Findings& findings) {
     const log::Segments& segments = log.segments();
     if (log.log_start() >= log.log_end()) return;
     const PartitionState& partition = *step.state.find(log.identity().partition);
@@ -257,9 +258,9 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       const std::size_t at = segments.find(offset);
       chosen.insert({at - std::min<std::size_t>(at, 1), at});
     }
-    // A power loss damages those that were rolled last.
-    constexpr std::size_t kNewest = 4;
-    for (std::size_t i = 1; i <= std::min(kNewest, segments.size()); ++i)
+    // A power loss damages those that were rolled last, and recovery may finish the swap of any.
+    const std::size_t newest = recovered && partition.compacted_below > Offset(0) ? 64 : 4;
+    for (std::size_t i = 1; i <= std::min(newest, segments.size()); ++i)
       chosen.insert(segments.size() - i);
     findings.checked(kLogMatchesFiles);
     for (const std::size_t at : chosen) {

@@ -130,6 +130,14 @@ void FileSystem::link(Inode directory, std::string_view name, Inode target, Grou
   hold(target);
 }
 
+bool FileSystem::is_new_name(std::string_view path) const {
+  const Place where = place(path);
+  if (where.status != IoStatus::kOk) return false;
+  const std::vector<Undo>& undos = nodes_[where.parent].dir->unsynced;
+  const auto oldest = std::ranges::find(undos, where.name, &Undo::name);
+  return oldest != undos.end() && oldest->before == kNone;
+}
+
 IoStatus FileSystem::open(std::string_view path, Inode& out) {
   const Place where = place(path);
   if (where.status != IoStatus::kOk) return where.status;

@@ -70,6 +70,9 @@ class FileSystem {
 
   // The inode at a path; kNone when there is none.
   [[nodiscard]] Inode find(std::string_view path) const;
+  // Whether a power loss may take the name away, since its directory was not synced after it was
+  // made.
+  [[nodiscard]] bool is_new_name(std::string_view path) const;
   [[nodiscard]] bool is_directory(Inode inode) const { return nodes_[inode].directory; }
   // Paths of all files, in byte order.
   [[nodiscard]] std::vector<std::string> files() const;
