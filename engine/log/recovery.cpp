@@ -437,9 +437,10 @@ void Recovery::take_batch(StepContext& ctx, const Identity& identity, const Scan
   log_.producers.committed_to(options_.high_watermark);
   if (!rebuilding() || cutting_) return;
   if (step.aborted) log_.segments[segment_].aborted.add(*step.aborted);
-  log_.chain = chain_after(log_.chain, batch);
+  const bool hashed = identity.config->hash_chain;
+  if (hashed) log_.chain = chain_after(log_.chain, batch);
   ctx.note(note::BatchRecovered{identity.partition, batch.base_offset, batch.next_offset(),
-                                batch.partition_leader_epoch, batch.content()});
+                                batch.partition_leader_epoch, hashed ? batch.content() : 0});
   // KAFKA-10432: an entry of epoch 0 is one like any other.
   const LeaderEpoch lowest(identity.rules.on(Rule::kKeepEpochZero) ? 0 : 1);
   if (batch.partition_leader_epoch >= lowest) {

@@ -282,6 +282,7 @@ void Fetchers::back_off(Env& env, Slot slot) {
   fetcher_of(slot)->deactivate(slot);
   // A throttle ends with time alone, so some must pass.
   const std::int64_t least_ms = waits_for_throttle(env, partition) ? 10 : 0;
+  MARK_IF(least_ms > 0, "replica: a follower throttles itself");
   env.port.step.arm(
       milliseconds(std::max<std::int64_t>(env.setup.config->replica_fetch_backoff_ms, least_ms)),
       cookie(What::kPartitionBackoff, slot,

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <map>
 #include <optional>
 
@@ -62,16 +63,24 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
         leader != nullptr && partition.legitimate(*leader) && is_up_to_date(partition);
     return at_work ? server_at(world, leader->node) : nullptr;
   }
-  // Whoever waits for a partition without a leader is judged by L2.
-  static bool waits_for_leader(const Scene& scene, const StoredTransaction& last,
-                               const PartitionState* holder) {
-    const auto& all = scene.state.partitions();
-    return std::any_of(all.begin(), all.end(), [&](const PartitionState& one) {
+  // Why a partition that the transaction needs commits nothing. L2 judges one without a leader.
+  static std::optional<Excuse> why_blocked(const Scene& scene, const StoredTransaction& last,
+                                           const PartitionState* holder) {
+    for (const PartitionState& one : scene.state.partitions()) {
       const bool needed =
           &one == last.home || &one == holder ||
           last.transaction.partitions.contains({one.promise.name, one.ref.partition});
-      return needed && !one.deleted && leader_of(scene.world, one) == nullptr;
-    });
+      if (!needed || one.deleted) continue;
+      if (leader_of(scene.world, one) == nullptr) return Excuse::kNoLeader;
+      const ReplicaState& leader = *one.replica(*one.leader);
+      const auto is_stopped = [&](const ReplicaState& follower) {
+        return kept_out_by_rot(scene.world, one, leader, follower);
+      };
+      if (std::popcount(one.isr.value()) < one.effective_min_isr() &&
+          std::ranges::any_of(one.states, is_stopped))
+        return Excuse::kBitRot;
+    }
+    return std::nullopt;
   }
   // `holder` has the open transaction's records from `first` on; null when that is not the
   // question.
@@ -79,8 +88,8 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                       const PartitionState* holder, Offset first) {
     std::optional<Excuse> excuse = forgotten(scene.state, id.first, scene.moment.event);
     if (!excuse && holder != nullptr) excuse = scene.state.transactions().damage(*holder, first);
-    if (!excuse && property.id == kTransactionsEnd.id && waits_for_leader(scene, id.second, holder))
-      excuse = Excuse::kNoLeader;
+    if (!excuse && property.id == kTransactionsEnd.id)
+      excuse = why_blocked(scene, id.second, holder);
     if (holder == nullptr)
       return scene.findings.excuse(property, excuse, {scene.moment.event, {}, {}, id.first});
     return scene.findings.excuse(property, excuse,

@@ -55,10 +55,14 @@ Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
   // A deposed leader that is alone in its ISR commits records until it learns of its successor.
   std::uint64_t since = cut.oldest_write;
   const bool deposed = follows_outsider(partition, cut);
+  bool pending = false;  // nobody has led since its unclean election
   for (const LossEvent& loss : partition.losses) {
     if (loss.replica != cut.leader || !deposed) continue;
-    if (loss.kind == Kind::kUncleanElection) since = std::min(cut.oldest_write, loss.cause.event);
-    if (loss.kind == Kind::kLastKnownElection) since = cut.oldest_write;
+    if (loss.kind == Kind::kUncleanElection) {
+      since = std::min(cut.oldest_write, loss.cause.event);
+      pending = !loss.over;
+    }
+    if (loss.kind == Kind::kLastKnownElection && !pending) since = cut.oldest_write;
   }
   for (const LossEvent& loss : partition.losses) {
     const bool failure =

@@ -404,7 +404,8 @@ class Compaction final : public CheckerOf<Compaction> {
     CleanedSegments cleaned(state, at.node, log);
     const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
-    if (!sound) {  // recovery will cut it
+    // No CRC covers a batch's offset and length.
+    if (!sound || serves_rot(world, one.partition, at.node)) {
       findings.excuse(kCompaction, Excuse::kBitRot,
                       {at.event, one.partition, one.base, name_of(state.node(at.node).id)});
       return;

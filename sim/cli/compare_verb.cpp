@@ -124,6 +124,9 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       return {};
     }
   }
+  std::vector<const scenario::Model*> models;
+  for (const explore::Variant& variant : out) models.push_back(&variant.model);
+  print_notices("compare", models);
   return out;
 }
 

@@ -177,6 +177,7 @@ ExitCode sweep(const SweepVerb& verb) {
       explore::results_of(*model, verb.origin_path.empty() ? verb.scenario : verb.origin_path,
                           verb.origin_arguments + arguments_of(verb.settings, verb.rules_on));
   if (verb.scheduler == "kubernetes") return print_manifest(verb, shard_job(verb, plan->seeds, of));
+  print_notices("sweep", {&*model});
   Progress progress(plan->shard.size(plan->seeds), "seeds");
   const Interrupt interrupt;
   auto swept = verb.scheduler.empty()

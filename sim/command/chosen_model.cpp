@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/command/output.hpp"
+#include "sim/scenario/notices.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/settings.hpp"
 
@@ -16,6 +18,15 @@ Result<scenario::Model> all_rules_on(scenario::Model model, const std::string& p
     return Error{fmt::format("{} switches no rule off", path)};
   }
   return with_rules_on(std::move(model));
+}
+
+void print_notices(std::string_view verb, const std::vector<const scenario::Model*>& models) {
+  std::set<std::string> printed;
+  for (const scenario::Model* model : models) {
+    for (const std::string& notice : scenario::notices(*model)) {
+      if (printed.insert(notice).second) complain(fmt::format("{}: note: {}", verb, notice));
+    }
+  }
 }
 
 void note_replaced(std::string_view verb, const std::vector<std::string>& given,

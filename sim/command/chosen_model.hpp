@@ -22,6 +22,8 @@ struct ModelChoice {
 // Empty, and complained of, when the file cannot be read or changed so.
 [[nodiscard]] std::optional<scenario::Model> chosen_model(
     const ModelChoice& choice, std::vector<std::string>* in_effect = nullptr);
+// For a command whose report has no notes: prints those that the models have before they run.
+void print_notices(std::string_view verb, const std::vector<const scenario::Model*>& models);
 void note_replaced(std::string_view verb, const std::vector<std::string>& given,
                    const std::vector<std::string>& in_effect);
 

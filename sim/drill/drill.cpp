@@ -338,7 +338,9 @@ void note_unclean_elections(Drill& drill) {
   for (const scenario::Topic& topic : drill.steady.topics) {
     const scenario::ConfigMap& config =
         topic.config.contains(name) ? topic.config : drill.steady.cluster.config;
-    if (config.contains(name) && lower_case(config.at(name).text) == "true" && !topic.implied)
+    if (config.contains(name) && lower_case(config.at(name).text) == "true" && !topic.implied &&
+        (topic.assignment.empty() ? topic.replication_factor.value() > 1
+                                  : topic.assignment.front().size() > 1))
       topics.push_back(topic.name);
   }
   note_topics(drill, name + "=true lets two failures in a row lose acknowledged records in",

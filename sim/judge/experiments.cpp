@@ -221,43 +221,44 @@ Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
 
-// The party's wait in each partition of the topic.
-std::map<std::int32_t, Duration> by_partition(const std::vector<Impact::Wait>& waits,
-                                              const Impact::Wait& like) {
-  std::map<std::int32_t, Duration> out;
-  for (const Impact::Wait& wait : waits) {
-    if (wait.topic == like.topic && wait.who == like.who) out[wait.partition] = wait.total;
-  }
-  return out;
-}
-
-Duration longest_of(const std::map<std::int32_t, Duration>& waits) {
-  Duration out;
-  for (const auto& [partition, total] : waits) out = std::max(out, total);
-  return out;
-}
-
 std::string subject_of(const Claim& claim, const std::string& place) {
   return fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", claim.wait->who),
                      fmt::arg("partition", place));
 }
 
-// Any change may send records without a key to other partitions, and the wait goes with them. Then
-// this compares the topic's longest waits, and returns true.
-bool follow_moved_wait(const Claim& claim, const Impact& before, const Impact& after,
-                       Experiment& out) {
-  if (claim.list->shown != nullptr || out.after >= out.before) return false;
-  auto earlier = by_partition(before.*claim.list->waits, *claim.wait);
-  const auto later = by_partition(after.*claim.list->waits, *claim.wait);
-  const auto took_over = [&](const auto& one) {
-    return (one.second - earlier[one.first]) * 2 > out.before - out.after &&
-           one.second > out.after + history::kStall;
+// For how long `other` had the causes of `like`.
+Duration time_like(const Impact::Wait& other, const Impact::Wait& like) {
+  Duration out;
+  for (const Impact::Reason& reason : other.reasons) {
+    const auto is_alike = [&](const Impact::Reason& one) {
+      return one.cause.why == reason.cause.why;
+    };
+    if (std::ranges::any_of(like.reasons, is_alike)) out = out + reason.lasted;
+  }
+  return out;
+}
+
+// Any change may send records without a key to other partitions, and the wait goes with them. This
+// is the longest time that a wait in the topic has the claim's causes, of those in which it grew.
+Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impact& before,
+                    const Impact& after) {
+  const Impact::Wait& wait = *claim.wait;
+  const auto has_no_keys = [&wait](const scenario::Client& one) {
+    return one.kind == scenario::ClientKind::kProducer && one.topic == wait.topic && !one.keys;
   };
-  if (std::ranges::none_of(later, took_over)) return false;
-  out.subject = subject_of(claim, claim.wait->topic);
-  out.before = longest_of(earlier);
-  out.after = longest_of(later);
-  return true;
+  Duration out;
+  if (claim.list->shown != nullptr || std::ranges::none_of(model.clients, has_no_keys)) return out;
+  std::map<std::int32_t, Duration> earlier;
+  for (const Impact::Wait& one : before.*claim.list->waits) {
+    if (one.topic == wait.topic && one.who == wait.who)
+      earlier[one.partition] = time_like(one, wait);
+  }
+  for (const Impact::Wait& one : after.*claim.list->waits) {
+    if (one.topic != wait.topic || one.who != wait.who) continue;
+    const Duration time = time_like(one, wait);
+    if (time > earlier[one.partition] + history::kStall) out = std::max(out, time);
+  }
+  return out;
 }
 
 // Empty when it was stopped.
@@ -294,7 +295,12 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     out.after = same.total;
     longest = longest_stretch(same);
   }
-  if (follow_moved_wait(claim, before.impact, after.impact, out)) longest = longest_stretch(wait);
+  if (const Duration moved = moved_wait(resolved, claim, before.impact, after.impact);
+      out.after < out.before && moved > out.after + history::kStall) {
+    out.subject = subject_of(claim, wait.topic);
+    out.after = moved;
+    longest = longest_stretch(wait);
+  }
   if (claim.list->waits == &Impact::longest_write) {
     const std::vector<Impact::Wait>& any = after.impact.longest_write;
     out.after = any.empty() ? after.impact.writes.max : any.front().total;

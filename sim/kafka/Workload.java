@@ -106,9 +106,10 @@ public class Workload implements Runnable {
             ? null : ("key-" + random.nextInt((int) number("keys"))).getBytes();
         byte[] value = new byte[(int) number("bytes")];
         for (int i = 0; i < value.length; i++) value[i] = (byte) ('a' + i % 23);
-        long uid = number("application") << 48 | sent, randomBytes = number("random");
+        long uid = number("application") << 48 | sent;
+        long randomEnd = Math.min(value.length, 8 + number("random") + uid % 8);
         ByteBuffer words = ByteBuffer.wrap(value).putLong(uid);
-        while (words.position() + 8 <= randomBytes) words.putLong(mix(mix(uid) + words.position()));
+        while (words.position() + 8 <= randomEnd) words.putLong(mix(mix(uid) + words.position()));
         producer.send(new ProducerRecord<>(work.getProperty("topic"), key, value), count);
         next += number("interval") * (number("poisson") == 0 ? 1 : -Math.log(1 - random.nextDouble()));
       }

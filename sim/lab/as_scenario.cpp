@@ -12,6 +12,7 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/codec.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/judge/refusals.hpp"
@@ -122,7 +123,8 @@ class Exporter {
   struct Writes {
     const Attempt* first = nullptr;
     Instant last;
-    std::int64_t acked = 0, records = 0, bytes = 0;
+    std::int64_t acked = 0, records = 0;
+    std::int64_t bytes = 0, sent_bytes = 0;  // before and after compression
   };
 
   // A reset of offsets that the coordinator accepted, so the group had no members.
@@ -209,6 +211,12 @@ class Exporter {
     return client;
   }
 
+  static std::int64_t uncompressed_size(protocol::Codec codec, ByteView bytes) {
+    if (codec == protocol::Codec::kNone) return std::ssize(bytes);
+    const auto records = protocol::decompress(codec, bytes);
+    return records.ok() ? std::ssize(records.value()) : std::ssize(bytes);
+  }
+
   void add_producers() {
     std::map<std::pair<std::string, std::string>, Writes> all;
     for (const Attempt& attempt : lab_.ledger().attempts()) {
@@ -220,7 +228,9 @@ class Exporter {
       writes.last = attempt.sent;
       writes.acked += done ? records : 0;
       writes.records += records;
-      writes.bytes += static_cast<std::int64_t>(attempt.batch.payload().size());
+      const ByteView sent = attempt.batch.payload().view();
+      writes.sent_bytes += std::ssize(sent);
+      writes.bytes += uncompressed_size(attempt.batch.codec(), sent);
     }
     for (const auto& [key, writes] : all) add_producer(writes);
   }
@@ -236,6 +246,14 @@ class Exporter {
     client.rate = Number::constant(std::min((records * 1000 / took_ms + 1) * 3600, kRateMax));
     client.value_size =
         Number::constant(std::clamp<std::int64_t>(writes.bytes / writes.records, 8, 1 << 19));
+    if (first.batch.codec() != protocol::Codec::kNone &&
+        first.batch.codec() <= protocol::Codec::kZstd) {
+      client.config["compression.type"] =
+          config_value(std::string(protocol::name_of(first.batch.codec())));
+      const std::int64_t percent =
+          writes.sent_bytes * 100 / std::max<std::int64_t>(writes.bytes, 1);
+      client.random_bytes = Number::constant(std::min<std::int64_t>(percent, 100) * 10'000);
+    }
     client.config["acks"] = config_value(first.acks == 0 ? "0" : first.acks == 1 ? "1" : "all");
     const bool idempotent = first.batch.has_producer_id() && first.acks == -1;
     client.config["enable.idempotence"] = config_value(idempotent ? "true" : "false");

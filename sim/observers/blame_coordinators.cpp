@@ -12,6 +12,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/transaction_history.hpp"
 #include "sim/workload/transfers_application.hpp"
@@ -73,8 +74,15 @@ Advice request_limit(const Scene& scene, const history::Writer& writer,
     return {};
   const scenario::Client& own =
       model.clients[scene.driver.roster().client_of.at(NodeIndex(writer.client))];
-  const std::int64_t most =
-      std::min<std::int64_t>(config.buffer_memory, led->log().identity().config->max_message_bytes);
+  const log::Config& limits = *led->log().identity().config;
+  const bool fits_compressed =
+      config.compression_type != "none" && limits.codec != protocol::Codec::kNone &&
+      scenario::random_bytes_of(own) + own.value_size.value() / 16 + kOverheadBytes <
+          limits.max_message_bytes;
+  const std::int64_t most = std::min<std::int64_t>(
+      config.buffer_memory,
+      fits_compressed ? std::max<std::int64_t>(limits.max_message_bytes, 2 * own.value_size.value())
+                      : limits.max_message_bytes);
   if (own.kind != scenario::ClientKind::kProducer || config.batch_size > config.buffer_memory ||
       std::max(own.value_size.value() + kOverheadBytes, config.max_request_size) >= most)
     return {};

@@ -6,7 +6,6 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/api_key.hpp"
-#include "sim/observers/replication_throttle.hpp"
 
 namespace logarium::run {
 namespace {
@@ -24,6 +23,10 @@ std::uint64_t throttled_in(const Effects& effects) {
 
 void Hindrances::on_event(const world::EventView& event) {
   if (quotas_) throttled_ += throttled_in(*event.effects);
+  for (const std::string_view mark : event.effects->marks) {
+    held_back_ = held_back_ || mark == "replica: a follower is throttled" ||
+                 mark == "replica: a follower throttles itself";
+  }
   for (const Note& note : event.effects->notes) {
     if (const auto* answered = note.get_if<note::ProduceAnswered>()) {
       if (answered->error != 0) ++partitions_[answered->partition].refused[answered->error];
@@ -31,18 +34,6 @@ void Hindrances::on_event(const world::EventView& event) {
       const bool produce =
           injected->api_key == static_cast<std::int16_t>(protocol::ApiKey::kProduce);
       if (produce) ++injected_[injected->error];
-    }
-  }
-}
-
-void Hindrances::look(const Scene& scene) {
-  if (!replication_ || held_back_) return;
-  for (const checkers::PartitionState& partition : scene.state.partitions()) {
-    const auto leader =
-        partition.leader ? scene.state.server_index(*partition.leader) : std::nullopt;
-    for (const checkers::ReplicaState& one : partition.states) {
-      held_back_ = held_back_ || (leader && !partition.in(partition.isr, one.id) &&
-                                  is_throttled(scene.world, partition.ref, *leader, one.node));
     }
   }
 }

@@ -26,15 +26,13 @@ class Hindrances {
   void watch_quotas() { quotas_ = true; }
   [[nodiscard]] bool watches_quotas() const { return quotas_; }
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
-  // Whether a replication throttle held a follower outside the ISR back at one of the looks.
-  void watch_replication() { replication_ = true; }
-  void look(const Scene& scene);
+  // Whether a replication throttle held a follower outside the ISR back.
   [[nodiscard]] bool held_back() const { return held_back_; }
 
  private:
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
-  bool quotas_ = false, replication_ = false, held_back_ = false;
+  bool quotas_ = false, held_back_ = false;
   std::uint64_t throttled_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/protocol/codec.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/records.hpp"
@@ -25,6 +26,22 @@ bool lacks_key(const protocol::Batch& batch) {
   return false;
 }
 
+// The leader checks the size again if it changes the codec.
+std::int64_t greatest_size(const protocol::Batch& batch, const log::Config& config) {
+  std::size_t payload = batch.payload().size();
+  if (batch.readable() && config.codec && *config.codec != batch.codec() &&
+      batch.codec() != protocol::Codec::kNone) {
+    if (const auto records = protocol::decompress(batch.codec(), batch.payload().view());
+        records.ok()) {
+      const std::vector<std::byte>& plain = records.value();
+      payload = std::max(payload, *config.codec == protocol::Codec::kNone
+                                      ? plain.size()
+                                      : protocol::compress(*config.codec, plain).size());
+    }
+  }
+  return static_cast<std::int64_t>(batch.size_bytes() - batch.payload().size() + payload);
+}
+
 // A simulated producer's request has the topic id in any version.
 void on_produce(const Scene& scene, const world::EventView& event,
                 const protocol::ProduceRequest& request, TopicSurprises& out) {
@@ -41,7 +58,7 @@ void on_produce(const Scene& scene, const world::EventView& event,
       if (leader == nullptr || !data.records || data.records->empty()) continue;
       const log::Config& config = *leader->topic().log;
       const protocol::Batch& batch = data.records->front();
-      if (static_cast<std::int64_t>(batch.size_bytes()) > config.max_message_bytes) {
+      if (greatest_size(batch, config) > config.max_message_bytes) {
         if (request.acks == 0) out.too_large[known->promise.name] = config.max_message_bytes;
       } else if (config.compacted && lacks_key(batch)) {
         out.need_keys.insert(known->promise.name);

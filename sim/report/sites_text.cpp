@@ -41,10 +41,14 @@ std::string mirror_text(const SitesOutcome::Mirror& mirror) {
   const std::size_t more = mirror.topics.size() - shown;
   return fmt::format(
       "\nMirror {}\n  records  {} mirrored to {}{}; {} mirrored twice, {} never\n"
-      "  delay    p50 {}, max {}\n  lag      {}\n",
+      "{}  lag      {}\n",
       mirror.name, mirror.mirrored, fmt::join(std::span(mirror.topics).first(shown), ", "),
       more == 0 ? "" : fmt::format(" and {} more", more), mirror.twice, mirror.never,
-      span_text(mirror.median_delay), span_text(mirror.longest_delay), lag_series_text(mirror.lag));
+      mirror.mirrored == 0
+          ? ""
+          : fmt::format("  delay    p50 {}, max {}\n", span_text(mirror.median_delay),
+                        span_text(mirror.longest_delay)),
+      lag_series_text(mirror.lag));
 }
 
 std::string point_text(const SitesOutcome::RecoveryPoint& point) {

@@ -40,8 +40,6 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario
   if (openness != scenario::Openness::kClosed) hindrances.watch_quotas();
   for (const scenario::Fault& fault : plan->model.faults) {
     if (fault.action.as<scenario::faults::SetQuota>() != nullptr) hindrances.watch_quotas();
-    if (fault.action.as<scenario::faults::ThrottleReplication>() != nullptr)
-      hindrances.watch_replication();
   }
   watch();
 }
@@ -99,7 +97,6 @@ void Run::State::on_event(const world::EventView& event) {
 void Run::State::look_at_waits() {
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   feed.look(scene);
-  hindrances.look(scene);
   if (real != nullptr) real->look(feed.history());
   causes.look(scene, feed, real);
 }

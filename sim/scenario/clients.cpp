@@ -8,6 +8,7 @@
 
 #include "engine/config/value_text.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 
 namespace logarium::scenario {
 
@@ -77,18 +78,51 @@ std::string uncounted_outputs(const Model& model, const Client& copier) {
          " with isolation.level=read_committed";
 }
 
-bool is_compressed(const Model& model, const Client& producer) {
-  // Empty if the config is not set.
-  const auto compresses = [](const ConfigMap& config) -> std::optional<bool> {
-    const auto given = config.find("compression.type");
-    if (given == config.end()) return std::nullopt;
-    const std::string codec = lower_case(given->second.text);
-    return codec != "none" && codec != "producer" && codec != "uncompressed";
-  };
-  const auto topic = std::ranges::find(model.topics, producer.topic, &Topic::name);
-  const auto own = topic == model.topics.end() ? std::nullopt : compresses(topic->config);
-  return compresses(producer.config).value_or(false) ||
-         own.value_or(compresses(model.cluster.config).value_or(false));
+namespace {
+
+// Empty if the config is not set.
+std::optional<bool> compresses(const ConfigMap& config) {
+  const auto given = config.find("compression.type");
+  if (given == config.end()) return std::nullopt;
+  const std::string codec = lower_case(given->second.text);
+  return codec != "none" && codec != "producer" && codec != "uncompressed";
+}
+
+bool leaders_compress(const Model& model, const std::string& name) {
+  bool by_default = compresses(model.cluster.config).value_or(false);
+  for (const BrokerOverride& one : model.cluster.per_broker)
+    by_default |= compresses(one.config).value_or(false);
+  for (const Fault& fault : model.faults) {
+    if (const auto* change = fault.action.as<faults::ChangeBrokerConfig>())
+      by_default |= compresses(change->config).value_or(false);
+    const auto* change = fault.action.as<faults::ChangeConfig>();
+    if (change != nullptr && change->topic == name && compresses(change->config) == true)
+      return true;
+    const auto* create = fault.action.as<faults::CreateTopic>();
+    if (create != nullptr && create->topic.name == name && compresses(create->topic.config) == true)
+      return true;
+  }
+  const auto topic = std::ranges::find(model.topics, name, &Topic::name);
+  return topic == model.topics.end() ? by_default : compresses(topic->config).value_or(by_default);
+}
+
+}  // namespace
+
+bool is_compressed(const Model& model, const Client& writer) {
+  // Copiers keep the random bytes of their inputs.
+  std::set<std::string> reached{writer.topic};
+  bool found = compresses(producer_configs(writer)) == true;
+  for (std::size_t known = 0; std::exchange(known, reached.size()) < reached.size();) {
+    for (const Client& copier : model.clients) {
+      const auto is_reached = [&reached](const std::string& one) { return reached.contains(one); };
+      if (copier.kind != ClientKind::kCopier || std::ranges::none_of(copier.topics, is_reached))
+        continue;
+      reached.insert(copier.topic);
+      found = found || compresses(copier.producer_config) == true;
+    }
+  }
+  return found || std::ranges::any_of(
+                      reached, [&](const auto& one) { return leaders_compress(model, one); });
 }
 
 std::int64_t random_bytes_of(const Client& producer) {

@@ -28,8 +28,8 @@ struct ClientNode {
 [[nodiscard]] std::vector<std::string> client_addresses(const Model& model);
 // Empty for a consumer.
 [[nodiscard]] const ConfigMap& producer_configs(const Client& client);
-// Whether the producer or the leaders of its topic may compress its records.
-[[nodiscard]] bool is_compressed(const Model& model, const Client& producer);
+// Whether a producer or a leader may compress the client's records, or copies of them.
+[[nodiscard]] bool is_compressed(const Model& model, const Client& writer);
 // How many bytes of each value do not compress. REQUIRES: the model is resolved.
 [[nodiscard]] std::int64_t random_bytes_of(const Client& producer);
 [[nodiscard]] bool reads_committed(const Client& client);

@@ -306,13 +306,14 @@ void add_slowed_members(const Model& model, std::vector<std::string>& out) {
 
 void add_compressed_values(const Model& model, std::vector<std::string>& out) {
   for (const Client& client : model.clients) {
-    if (client.kind != ClientKind::kProducer || client.random_bytes ||
-        !is_compressed(model, client))
+    const bool produces = client.kind == ClientKind::kProducer;
+    if ((!produces && client.kind != ClientKind::kTransfers) ||
+        client.part == ClientPart::kMirror || client.random_bytes || !is_compressed(model, client))
       continue;
     out.push_back(printable(fmt::format(
-        R"(compression shrinks the values in {} to almost nothing; set "random bytes" of its )"
-        "producers to the share that remains of your data",
-        client.topic)));
+        "compression shrinks the values that are written to {} to almost nothing{}", client.topic,
+        produces ? R"(; set "random bytes" of its producers to the share that remains of your data)"
+                 : "")));
   }
 }
 

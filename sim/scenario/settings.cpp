@@ -444,8 +444,13 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
     if (!setting) return setting.error();
     Setter setter(model, setting.value(), naming);
     const bool last_chance = repeated.size() + 1 == settings.size();
-    if (const Result<> applied = setter.apply(last_chance ? same : SameValue::kFine); !applied)
-      return applied.error();
+    if (const Result<> applied = setter.apply(last_chance ? same : SameValue::kFine); !applied) {
+      // The one config whose values differ between topics and clients.
+      if (setting.value().scope != SettingScope::kAny || setting.value().name != "compression.type")
+        return applied.error();
+      return Error{applied.error().message +
+                   "; write client:compression.type or topic:compression.type"};
+    }
     if (!setter.changed()) repeated.push_back(text);
   }
   if (same == SameValue::kRefused && !repeated.empty())

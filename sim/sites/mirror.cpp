@@ -104,7 +104,10 @@ void Mirror::start() {
 void Mirror::fail(client::ErrorCode error) {
   failures_.push_back({worker_.source.agenda().now(), error});
   hold();
-  worker_.source.agenda().after(scenario::kMirrorRestart, [this] { release(); });
+  // The heal releases every hold.
+  worker_.source.agenda().after(scenario::kMirrorRestart, [this, healed = worker_.healed] {
+    if (healed == worker_.healed) release();
+  });
 }
 
 std::string Mirror::missing() const {

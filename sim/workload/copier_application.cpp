@@ -92,7 +92,10 @@ void CopierApplication::keep_inputs(const client::PollResult& polled) {
       const std::optional<Uid> uid = uid_of(record);
       if (!uid) continue;
       InputRecord input{*uid, std::nullopt, std::nullopt};
-      if (record.value) input.value_bytes = record.value->size();
+      if (record.value) {
+        input.value_bytes = record.value->size();
+        input.random_bytes = random_bytes_in(*record.value);
+      }
       if (record.key) input.key = Bytes::copy_of(*record.key);
       inputs_.push_back(std::move(input));
     }
@@ -140,7 +143,8 @@ void CopierApplication::send_output(Instant now, Calls& out) {
   if (transactor_) transactor_->history().sent(1);
   auto call = std::make_shared<client::Produce>();
   call->topic = copier_.to;
-  call->records.push_back(record_of(uid, std::move(input.key), input.value_bytes));
+  call->records.push_back(
+      record_of(uid, std::move(input.key), input.value_bytes, input.random_bytes));
   out.add(CommandId(next_command_++), std::move(call));
 }
 

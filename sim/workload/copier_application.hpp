@@ -62,6 +62,7 @@ class CopierApplication final : public GroupConsumerApplication {
     Uid uid = 0;
     std::optional<Bytes> key;
     std::optional<std::size_t> value_bytes;  // empty: a tombstone
+    std::size_t random_bytes = 0;
   };
 
   void process(Instant now, Calls& out) override;

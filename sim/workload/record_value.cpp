@@ -35,7 +35,9 @@ Bytes make_value(Uid uid, std::size_t size, std::size_t random_bytes) {
   const std::span value(storage.get(), size);
   store_big_endian(value.data(), uid);
   std::size_t at = kUidBytes;
-  for (; at + kUidBytes <= std::min(size, random_bytes); at += kUidBytes)
+  // Whole words, so that it is right on average.
+  const std::size_t end = std::min<std::size_t>(size, kUidBytes + random_bytes + uid % kUidBytes);
+  for (; at + kUidBytes <= end; at += kUidBytes)
     store_big_endian(value.data() + at, random_word(uid, at));
   while (at < size) {
     const std::size_t from = at % kFiller.size();
@@ -52,12 +54,12 @@ std::size_t random_bytes_in(ByteView value) {
   while (at + kUidBytes <= value.size() &&
          load_big_endian<std::uint64_t>(value.data() + at) == random_word(uid, at))
     at += kUidBytes;
-  return at;
+  return at - kUidBytes;
 }
 
 std::optional<Uid> read_value(ByteView value) {
   if (value.size() < kUidBytes) return std::nullopt;
-  for (std::size_t at = random_bytes_in(value); at < value.size();) {
+  for (std::size_t at = kUidBytes + random_bytes_in(value); at < value.size();) {
     const std::size_t from = at % kFiller.size();
     const std::size_t length = std::min(value.size() - at, kFiller.size() - from);
     if (std::memcmp(value.data() + at, kFiller.data() + from, length) != 0) return std::nullopt;

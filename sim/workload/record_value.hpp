@@ -15,9 +15,9 @@ namespace logarium::workload {
 
 inline constexpr std::size_t kUidBytes = 8;
 
-// Up to `random_bytes` of it, including the uid, do not compress. REQUIRES: size >= kUidBytes.
+// About `random_bytes` after the uid do not compress. REQUIRES: size >= kUidBytes.
 [[nodiscard]] Bytes make_value(Uid uid, std::size_t size, std::size_t random_bytes = 0);
-// The position at which its filler begins. REQUIRES: it has kUidBytes or more.
+// REQUIRES: it has kUidBytes or more.
 [[nodiscard]] std::size_t random_bytes_in(ByteView value);
 // Empty when the value was not made by make_value.
 [[nodiscard]] std::optional<Uid> read_value(ByteView value);

@@ -22,12 +22,19 @@ Duration transfer(std::int64_t bytes, std::int64_t bytes_per_second) {
           bytes % bytes_per_second * (kSecond / 1000) / bytes_per_second * 1000};
 }
 
-// A prefix, or a prefix and a suffix with "*" between them.
+// A prefix of the path; with "*" for any text, the whole path.
 bool matches(std::string_view path, std::string_view pattern) {
-  const std::string_view prefix = pattern.substr(0, pattern.find('*'));
-  if (!path.starts_with(prefix)) return false;
-  return prefix == pattern ||
-         path.substr(prefix.size()).ends_with(pattern.substr(prefix.size() + 1));
+  std::size_t star = pattern.find('*');
+  if (!path.starts_with(pattern.substr(0, star))) return false;
+  if (star == std::string_view::npos) return true;
+  for (path.remove_prefix(star);;) {
+    pattern.remove_prefix(star + 1);
+    star = pattern.find('*');
+    if (star == std::string_view::npos) return path.ends_with(pattern);
+    const std::size_t at = path.find(pattern.substr(0, star));
+    if (at == std::string_view::npos) return false;
+    path.remove_prefix(at + star);
+  }
 }
 
 bool is_sync(const FileOp& op) {

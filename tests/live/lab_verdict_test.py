@@ -2,6 +2,7 @@
 and its recording replays."""
 
 import json
+import os
 import pathlib
 import sys
 import tempfile
@@ -545,6 +546,16 @@ def test_run_with_a_dead_leader_is_a_scenario_that_passes():
         has(counts, acked=100, crash=1)
         check(counts['leader changes'] >= 1, counts)
         program('sweep', path, '--seeds', 5)
+
+
+def test_the_scenario_keeps_the_codec_and_the_size_before_compression():
+    with Lab() as lab:
+        half_random = [(None, os.urandom(2000) + bytes(2000)) for _ in range(10)]
+        place(producer(lab, compression_type='zstd'), half_random)
+        writer = lab.call('GET', '/scenario')['clients'][0]['producer']
+        has(writer['config'], **{'compression.type': 'zstd'})
+        check(4000 <= int(writer['value size'].removesuffix('B')) <= 4020, writer)
+        check(writer['random bytes'] in ('50%', '51%'), writer)
 
 
 @with_each([HIDE_ONE_REPLY], [{'crash': LEADER}], [{'power loss': LEADER}], [{'wipe': LEADER}],

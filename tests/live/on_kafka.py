@@ -149,7 +149,7 @@ def test_leaders_compress_random_values_again(clients):
                            'config': {'compression.type': 'lz4', 'linger.ms': 200}}}
     result = run(*on_kafka(), '--clients', clients, topics=[topic], clients=[writer, GROUP])
     has(result['counts'], lost=0, skipped=0)
-    check(result['counts']['acked'] > 300, result['counts'])
+    check(result['counts']['consumed'] >= result['counts']['acked'] > 300, result['counts'])
 
 
 def test_prediction_beside_measurement():

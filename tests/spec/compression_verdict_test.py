@@ -8,10 +8,10 @@ import tempfile
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import PROGRAM, SCENARIOS, Case, call, producer, run
+from verdict_test import PROGRAM, SCENARIOS, Case, call, copier, producer, run
 
 CODECS = 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'
-NOTE = 'compression shrinks the values in t to almost nothing'
+NOTE = 'compression shrinks the values that are written to t to almost nothing'
 
 
 def chaos(seconds):
@@ -67,6 +67,47 @@ class Bytes(Case):
                 self.assertFalse(noted)
             self.assertEqual(self.fills_at(**{place: zstd}), (None, True))
         self.assertEqual(self.fills_at(), (4.1, False))
+
+    def test_a_codec_that_is_set_later_or_elsewhere_has_the_note(self):
+        zstd = {'compression.type': 'zstd'}
+        for more, noted in (
+                ({'faults': [fault(1, 'change config', {'topic': 't', 'config': zstd})]}, True),
+                ({'faults': [fault(1, 'change broker config', {'config': zstd})]}, True),
+                ({'cluster': {'per broker': [{'broker': 2, 'config': zstd}]}}, True),
+                ({'cluster': {'config': zstd},
+                  'topics': [{'name': 't', 'config': {'compression.type': 'producer'}}]}, False)):
+            scenario = {'clients': [producer(rate='2/s')], 'phases': chaos(2), **more}
+            self.assertEqual(NOTE in call(['run'], scenario).stdout, noted, more)
+            self.assertEqual(NOTE in call(['sweep'], scenario, '--seeds', '1').stderr, noted, more)
+
+    def test_a_copy_keeps_the_random_share(self):
+        for share, full in ('100%', True), ('0%', False):
+            text = call(['run'], {
+                'disk': {'capacity': '3MiB'}, 'phases': [*chaos(10), {'quiesce': '1s'}],
+                'topics': [{'name': 'in', 'assignment': [[1]]},
+                           {'name': 'out', 'assignment': [[1]],
+                            'config': {'compression.type': 'gzip'}}],
+                'clients': [producer('in', rate='20/s',
+                                     **{'value size': '10KiB', 'random bytes': share}),
+                            copier()]}).stdout
+            self.assertEqual('the disk is full' in text, full, text)
+
+    def test_a_batch_grows_at_the_leader(self):
+        for codec, refused in ('uncompressed', True), ('zstd', False):
+            config = {'max.message.bytes': 5000, 'compression.type': codec}
+            writer = producer(rate='2/s', config={'acks': 0, 'compression.type': 'gzip'},
+                              **{'value size': '10KiB', 'random bytes': '10%'})
+            text = call(['run'], {'topics': [{'name': 't', 'config': config}], 'clients': [writer],
+                                  'phases': chaos(3)}).stdout
+            self.assertEqual('t refused batches above max.message.bytes=5000' in text, refused)
+
+    def test_a_record_that_fits_only_when_compressed_has_advice(self):
+        for share, tried in ('10%', ['max.request.size']), ('90%', []):
+            writer = producer(rate='1/s', config={'compression.type': 'zstd'},
+                              **{'value size': '2MiB', 'random bytes': share})
+            result = run('--explain', clients=[writer], phases=chaos(5))
+            self.assertEqual([one['setting'] for one in result['experiments'] if one['effect']],
+                             tried)
 
     def test_an_import_keeps_the_codec_and_the_size(self):
         with tempfile.TemporaryDirectory() as folder:

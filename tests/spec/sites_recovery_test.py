@@ -34,6 +34,15 @@ class SiteReports(Case):
         self.assertAlmostEqual(wait["total_s"], 30, delta=2)
         self.assertEqual(wait["causes"][0].get("error"), "INVALID_RECORD", wait)
 
+    def test_a_failed_task_restarts_every_ten_seconds_after_the_heal_too(self):
+        small = {"config": {"max.message.bytes": 20000}}
+        large = {"topic": "orders", "rate": "1/s", "records": 1, "value size": "50KiB",
+                 "random bytes": "10%", "config": {"compression.type": "zstd"}}
+        east = {"topics": [{"name": "orders", **small}], "clients": [{"producer": large}]}
+        phases = [{"chaos": "15s"}, {"heal": "all"}, {"quiesce": "58s"}]
+        # At 1 s and 11 s, and from the heal on at 15, 25, ... 65 s.
+        self.assertIn("failed 8 times", start(two_sites([], east, phases=phases)).stdout)
+
     def test_a_mirror_that_is_down_does_not_wait(self):
         out = self.result(two_sites([MIRROR_DOWN], ONLY_SHOP))["sites"]["west"]
         self.assertEqual(out["counts"]["seconds without writes"], 0)

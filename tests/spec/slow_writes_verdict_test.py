@@ -38,6 +38,15 @@ class SlowWrites(Case):
             self.assertIn('at its bandwidth limit', wait['causes'][0]['text'])
             self.assertEqual('a reassignment copies' in wait['causes'][0]['text'], moved)
 
+    def test_a_throttle_in_an_idle_cluster_has_an_effect(self):
+        bulk = producer(rate='500/s', records=1000, **{'value size': '10KiB'})
+        for limit, idle in ('200KiB/s', False), ('500KiB/s', False), ('1GiB/s', True):
+            faults = [fault(4, 'throttle replication', {'topic': 't', 'limit': limit}),
+                      fault(5, 'reassign', {'partition': 't-0', 'replicas': [1, 2]})]
+            result = run(topics=[{'name': 't', 'assignment': [[1]]}], clients=[bulk],
+                         faults=faults, phases=chaos(70))
+            self.assertEqual(bool(result['faults_without_effect']), idle, limit)
+
     def test_a_wait_that_moves_to_another_partition_is_no_gain(self):
         cluster = {'config': {'offsets.topic.num.partitions': 1,
                               'leader.imbalance.check.interval.seconds': 30}}

@@ -69,8 +69,9 @@ class Coverage(Case):
 
 
 class Files(Case):
-    def test_bit_rot_takes_a_suffix(self):
-        for path, idle in ('logs/t-0/*.log', False), ('logs/t-0/*.none', True):
+    def test_bit_rot_takes_a_pattern(self):
+        for path, idle in (('logs/t-0/*.log', False), ('*/t-*/*.log', False),
+                           ('logs/t-0/*.lo', True), ('logs/u*/*.log', True)):
             result = run(**SHORT, faults=[fault(4, 'bit rot', {'target': 'brokers', 'path': path})])
             self.assertEqual(bool(result['faults_without_effect']), idle)
 

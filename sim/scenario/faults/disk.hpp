@@ -10,7 +10,7 @@
 namespace logarium::scenario::faults {
 
 inline void path_key(Visitor& v, std::string& path) {
-  v.text({"path", "Path prefix of the affected files, or PREFIX*SUFFIX; by default all files."},
+  v.text({"path", "Path prefix of the affected files, or a pattern with *; by default all files."},
          path, TextKind::kFree);
 }
 

@@ -91,10 +91,13 @@ TEST_CASE("values carry their uid and show damage") {
 
 TEST_CASE("values with random bytes show damage anywhere") {
   const Uid uid = make_uid(3, 7);
-  for (const std::size_t random : {0U, 15U, 16U, 50U, 100U}) {
+  for (const std::size_t random : {0U, 3U, 15U, 16U, 50U, 88U}) {
+    std::size_t sum = 0;
+    for (Uid other = uid; other < uid + 8; ++other)
+      sum += random_bytes_in(make_value(other, 100, random).view());
+    CHECK(sum == 8 * random);
     const Bytes value = make_value(uid, 100, random);
     CHECK(read_value(value.view()) == uid);
-    CHECK(random_bytes_in(value.view()) == std::max(random / 8 * 8, kUidBytes));
     for (std::size_t at = kUidBytes; at < value.size(); ++at) {
       std::vector<std::byte> damaged(value.view().begin(), value.view().end());
       damaged[at] ^= std::byte{1};
