@@ -65,7 +65,8 @@ class Coverage(Case):
             coverage = sweep('1', '--coverage', cluster={'metadata': 'zookeeper'},
                              faults=faults)['coverage']
             states = coverage['faults_by_state']
-            self.assertEqual((states['crash']['steady'], states['reset']['quorum election']), (1, 1))
+            self.assertEqual(states['crash']['steady'], 1)
+            self.assertEqual(states['reset']['quorum election'], 1)
 
 
 class Files(Case):
