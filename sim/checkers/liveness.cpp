@@ -124,7 +124,7 @@ bool serves_rot(const world::World& world, PartitionRef ref, NodeIndex node) {
   const world::FileSystem& files = world.files(node);
   const auto& rotten = world.rotten(node);
   return std::any_of(rotten.begin(), rotten.end(), [&](const world::Disk::Rot& rot) {
-    if (rot.path.find(folder) == std::string::npos) return false;
+    if (rot.path.find(folder) == std::string::npos || rot.path.ends_with(".snapshot")) return false;
     const auto file = files.find(rot.path);
     return file != world::FileSystem::kNone && rot.position < files.file(file).size();
   });

@@ -135,9 +135,9 @@ std::string missing_subcommand(const CLI::App& app) {
 void warn_of_empty_values(const CLI::App& app) {
   for (const CLI::Option* option : app.get_options()) {
     const std::string type = option->get_type_name();
-    const bool optional =
-        option->nonpositional() && (type == "FILE" || type == "TIME" || type == "I/N");
-    if (optional && option->results() == CLI::results_t{""})
+    const bool names_something =
+        type == "FILE" || type == "TIME" || type == "I/N" || option->check_lname("junit");
+    if (option->nonpositional() && names_something && option->results() == CLI::results_t{""})
       complain(fmt::format("warning: the value of {} is empty", option->get_name()));
   }
   for (const CLI::App* verb : app.get_subcommands()) warn_of_empty_values(*verb);
@@ -243,7 +243,6 @@ void add_rules_on(CLI::App& app, bool& rules_on) {
 
 void add_ci(CLI::App& app, CiOutput& ci) {
   app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration")
-      ->type_name("FILE")
       ->check(overwritten_input);
   app.add_flag("--github", ci.github, "Print unexpected results as GitHub Actions annotations");
 }

@@ -73,7 +73,7 @@ class Coverage(unittest.TestCase):
                          self.run_program("marks").splitlines())
         self.assertEqual({one["index"]: one["reason"] for one in coverage["faults_without_effect"]},
                          {2: "its trigger never came", 3: "it hit nothing", 4: "no seed drew it",
-                          5: "it found no target, or the budget excluded it"})
+                          5: "its target was down, or already in that state"})
         self.assertIn("T1", coverage["properties_never_checked"])
         self.assertNotIn("R3", coverage["properties_never_checked"])
         fired = {fault: {state: count for state, count in row.items() if count}

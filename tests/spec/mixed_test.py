@@ -15,6 +15,11 @@ from generated_test import waits_in
 from mixed_scenarios import Mix
 from verdict_test import call
 
+# These meet races of Kafka's design that docs/reference/properties.md lists. The numbers change
+# with the list of chaos scenarios.
+KNOWN = {118: 'G5',  # a static cooperative member misses a rebalance
+         146: 'R2'}  # min.insync.replicas rises
+
 
 def judge(number):
     """What to print, and what to count."""
@@ -27,6 +32,10 @@ def judge(number):
     for _, wait in waits_in(result):
         counts['waited'] += wait['total_s']
         counts['unknown'] += sum(c['lasted_s'] for c in wait['causes'] if 'unknown' in c['text'])
+    if number in KNOWN:
+        if [one['id'] for one in result['violations'][:1]] == [KNOWN[number]]:
+            return '', counts
+        return f'{title}: expected a violation of {KNOWN[number]}', counts + Counter(wrong=1)
     if done.returncode == 0:
         return '', counts
     why = [f'{one["id"]}: {one["explanation"]}' for one in result['violations'][:1]]

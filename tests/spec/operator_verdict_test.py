@@ -90,7 +90,7 @@ class Followers(Case):
         longest = result['availability']['write_latency']['longest_s']
         cause = self.wait(result, 'longest_write', longest - 0.01, longest + 0.01, 'slow network')
         self.assertEqual(cause['node'], 'broker-2')
-        self.assertIn('the link to broker-2 is slow', text(**scenario))
+        self.assertIn('the link to broker-2 is at its bandwidth limit', text(**scenario))
         self.assertEqual(run(clients=[producer()])['availability']['longest_write'], [])
 
     def test_a_throttled_reassignment_is_named_when_it_does_not_end(self):
