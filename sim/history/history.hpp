@@ -178,8 +178,8 @@ struct Reading {
 
   // Whether `offset` is in `gone_on_return`. `end` is lowered to where the answer may change.
   [[nodiscard]] bool found_gone(Offset offset, Offset& end) const {
-    const auto [state, next] = gone_on_return.at({LeaderEpoch(0), offset, end});
-    end = next;
+    const auto [state, until] = gone_on_return.at({LeaderEpoch(0), offset, end});
+    end = until;
     return state != Deliveries::State::kUndelivered;
   }
 };
