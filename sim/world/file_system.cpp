@@ -1,5 +1,6 @@
 #include "sim/world/file_system.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
