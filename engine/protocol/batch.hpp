@@ -74,7 +74,7 @@ class Batch : public BatchHeader {
   [[nodiscard]] std::uint64_t payload_hash() const {
     return codec() == Codec::kNone ? content() : hash_payload();
   }
-  // Hash of header and payload: equal for a typed batch and for one that went through bytes.
+  // Hash of header and payload: equal for a typed batch and for one that was serialised.
   [[nodiscard]] std::uint64_t identity() const;
 
   [[nodiscard]] Offset last_offset() const { return base_offset + last_offset_delta; }
