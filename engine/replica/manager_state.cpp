@@ -35,6 +35,7 @@ void Manager::State::take_log_event(Env& env, Slot slot, Partition& partition) {
     if (!storage.closing()) compactions.on_done(env);
   } else {
     storage.on_log_event(env, slot, event);
+    if (std::holds_alternative<log::TruncateDone>(event)) partition.lead_if_elected(env.scene());
   }
 }
 

@@ -113,6 +113,10 @@ void Partition::become_leader(const Scene& scene, const metadata::Partition& pla
   // a joining replica goes on counting for the high watermark.
   const bool known = partition_epoch_ == placement.partition_epoch;
   partition_epoch_ = placement.partition_epoch;
+  if (log_.state() == log::Log::State::kCutting) {
+    MARK("replica: a follower is elected during a truncation");
+    return elected_.put(placement);
+  }
   if (new_epoch) {
     MARK_IF(!settled(), "replica: a leader starts with writes in flight");
     lead_anew(scene, placement);
@@ -128,8 +132,15 @@ void Partition::become_leader(const Scene& scene, const metadata::Partition& pla
   advance_high_watermark(scene);
 }
 
+void Partition::lead_if_elected(const Scene& scene) {
+  if (!elected_ || !log_.ready()) return;
+  const auto placement = std::exchange(elected_, {});
+  become_leader(scene, *placement);
+}
+
 bool Partition::become_follower(const Scene& scene, const metadata::Partition& placement) {
   if (partition_epoch_ && placement.partition_epoch < *partition_epoch_) return false;
+  elected_.reset();
   const auto before = leader_epoch();
   const bool was_follower = follower() != nullptr;
   partition_epoch_ = placement.partition_epoch;
@@ -331,6 +342,7 @@ void Partition::describe(StateVisitor& v) const {
   visit(v, "role", static_cast<std::int64_t>(role_.index()));
   if (const Leader* leading = leader()) visit(v, "leader", *leading);
   if (const Follower* following = follower()) visit(v, "follower", *following);
+  if (elected_) visit(v, "elected in", elected_->leader_epoch);
   visit(v, "log", log_);
 }
 

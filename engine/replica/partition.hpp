@@ -72,6 +72,9 @@ class Partition {
   // Ignored when the placement is older than what is known (partition epoch). A leader whose epoch
   // is new notes where it starts and forgets what it knew of followers.
   void become_leader(const Scene& scene, const metadata::Partition& placement);
+  // A follower that is elected during a truncation leads only after it, because the truncation may
+  // still lower the log end. To be called after each TruncateDone.
+  void lead_if_elected(const Scene& scene);
   // Returns whether the follower must start fetching anew: its leader epoch went up.
   bool become_follower(const Scene& scene, const metadata::Partition& placement);
   void set_topic(TopicInfoRef topic);
@@ -159,6 +162,7 @@ class Partition {
     std::vector<RemoteReplica> remotes;
   };
   log::Box<Memory> memory_;
+  log::Box<metadata::Partition> elected_;  // during a truncation
   log::Log log_;
 };
 
