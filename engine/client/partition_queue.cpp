@@ -23,7 +23,8 @@ bool precedes(Sequence a, Sequence b) {
 }
 
 std::int64_t OutBatch::size_bytes() const {
-  return static_cast<std::int64_t>(built ? built->size_bytes() : builder.size_bytes());
+  return built ? static_cast<std::int64_t>(built->size_bytes())
+               : estimate.of(static_cast<std::int64_t>(builder.size_bytes()));
 }
 
 bool OutBatch::has_sequence() const {

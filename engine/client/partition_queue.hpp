@@ -18,6 +18,7 @@
 #include "engine/base/input.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/base/time.hpp"
+#include "engine/client/compression_estimate.hpp"
 #include "engine/protocol/batch.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/records.hpp"
@@ -48,6 +49,7 @@ struct OutBatch {
   Instant created;           // delivery.timeout.ms counts from here
   std::vector<std::uint64_t> tags;
   protocol::BatchBuilder builder;        // while it is filling
+  CompressionEstimate estimate;          // its topic's when it was opened
   std::optional<protocol::Batch> built;  // from the first send on
   std::int64_t reserved_bytes = 0;       // of buffer.memory
   std::int32_t attempts = 0;             // sends so far
@@ -57,6 +59,7 @@ struct OutBatch {
   bool full = false;                        // takes no further record
   bool maybe_in_log = false;                // some attempt may have been appended
 
+  // An estimate until it is built.
   [[nodiscard]] std::int64_t size_bytes() const;
   [[nodiscard]] bool has_sequence() const;
   [[nodiscard]] std::int32_t records() const { return static_cast<std::int32_t>(tags.size()); }

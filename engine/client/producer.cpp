@@ -184,7 +184,10 @@ std::uint32_t Producer::topic_index(const std::string& name) {
   }
   const bool in_turn = config_.logarium_partitioner == "round-robin";
   using Kind = KeylessPartitioner::Kind;
-  topics_.push_back({name, KeylessPartitioner(in_turn ? Kind::kRoundRobin : Kind::kSticky), {}});
+  topics_.push_back({name,
+                     KeylessPartitioner(in_turn ? Kind::kRoundRobin : Kind::kSticky),
+                     CompressionEstimate(codec_),
+                     {}});
   return static_cast<std::uint32_t>(topics_.size() - 1);
 }
 
@@ -286,16 +289,16 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
   if (!partition) return Admitted::kWait;
   const std::uint32_t slot = slot_of(from.topic, *partition);
   OutBatch* batch = batch_with_room(c, slot, encoded);
-  if (batch == nullptr) batch = open_batch(c, slot, from.command, bytes);
+  if (batch == nullptr) batch = open_batch(c, slot, from, bytes);
   if (batch == nullptr) {
     // Memory is short: what waits may go at once, linger or not.
     list_all(c);
     return Admitted::kWait;
   }
-  const auto before = weighed(static_cast<std::int64_t>(batch->builder.size_bytes()));
+  const auto before = weighed(batch->size_bytes());
   batch->builder.append(encoded);
   batch->tags.push_back(record.tag);
-  const auto after = weighed(static_cast<std::int64_t>(batch->builder.size_bytes()));
+  const auto after = weighed(batch->size_bytes());
   // The records that one sampled record stands for come one by one, and linger.
   const bool lingers = config_.record_weight > 1 && batch->records() == 1;
   batch->full = after >= config_.batch_size && !lingers;
@@ -349,19 +352,25 @@ OutBatch* Producer::batch_with_room(Context& c, std::uint32_t slot,
   if (partitions_[slot].waiting.empty()) return nullptr;
   OutBatch& last = partitions_[slot].waiting.back();
   if (last.built || last.full) return nullptr;
-  if (weighed(static_cast<std::int64_t>(last.builder.size_with(record))) <= config_.batch_size)
-    return &last;
+  // The new record counts uncompressed. Of those that a sampled one stands for, only the last does.
+  const auto with = static_cast<std::int64_t>(last.builder.size_with(record));
+  const std::int64_t expected = last.estimate.of(with);
+  const std::int64_t saved =
+      with - static_cast<std::int64_t>(last.builder.size_bytes()) - (expected - last.size_bytes());
+  if (weighed(expected) + saved <= config_.batch_size) return &last;
   last.full = true;
   list(c, slot);
   return nullptr;
 }
 
 // Null when there is no memory for a new batch.
-OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, CommandId command,
+OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, const InLine& from,
                                std::size_t record_bytes) {
   PartitionQueue& queue = partitions_[slot];
-  const std::int64_t alone =
-      weighed(static_cast<std::int64_t>(record_bytes + protocol::kBatchHeaderBytes));
+  const CompressionEstimate& estimate = topics_[from.topic].compression;
+  const auto plain = static_cast<std::int64_t>(record_bytes + protocol::kBatchHeaderBytes);
+  const std::int64_t expected = estimate.of(plain);
+  const std::int64_t alone = weighed(expected) + plain - expected;
   std::int64_t reserve = std::max(config_.batch_size, alone);
   // The exact run would fill the room that is too small for one more sampled record.
   if (config_.record_weight > 1) reserve -= reserve % alone;
@@ -370,7 +379,8 @@ OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, CommandId command
   ++outstanding_;
   OutBatch batch;
   batch.number = next_batch_++;
-  batch.command = command;
+  batch.command = from.command;
+  batch.estimate = estimate;
   batch.created = c.now();
   batch.reserved_bytes = reserve;
   batch.builder = new_builder();

@@ -82,6 +82,7 @@ class Producer {
   struct TopicState {
     std::string name;
     KeylessPartitioner partitioner;
+    CompressionEstimate compression;
     std::vector<std::uint32_t> slots;  // index into partitions_ per partition, or kNoSlot
     std::size_t connected = 0;         // partitions that connect_for_sample() has passed
     Instant next_probe{0};             // see probe_for_sample()
@@ -151,7 +152,8 @@ class Producer {
   void connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
                           std::int64_t partitions);
   void probe_for_sample(Context& c, TopicState& state);
-  OutBatch* open_batch(Context& c, std::uint32_t slot, CommandId command, std::size_t record_bytes);
+  OutBatch* open_batch(Context& c, std::uint32_t slot, const InLine& from,
+                       std::size_t record_bytes);
   OutBatch* batch_with_room(Context& c, std::uint32_t slot, const protocol::NewRecord& record);
   void refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);
   // For a record that was taken: its transaction fails with it.
@@ -193,6 +195,8 @@ class Producer {
   void fill_send_buffer(Context& c, Lane& lane, std::int64_t bytes);
   void probe_answered(Context& c, const rpc::Reply& reply);
   void prepare(PartitionQueue& queue, OutBatch& batch);
+  void build(const PartitionQueue& queue, OutBatch& batch, ProducerIdentity identity,
+             Sequence sequence);
   void arm_timer(Context& c);
 
   // producer_reply.cpp: answers, retries, the end of batches

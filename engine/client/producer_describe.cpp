@@ -16,6 +16,7 @@ void Producer::InLine::describe(StateVisitor& v) const {
 void Producer::TopicState::describe(StateVisitor& v) const {
   visit(v, "name", name);
   visit(v, "partitioner", partitioner);
+  visit(v, "compression ratio", compression.ratio());
   visit(v, "slots", slots);
 }
 

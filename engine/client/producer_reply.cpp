@@ -237,6 +237,7 @@ void Producer::split(Context& c, std::uint32_t slot, OutBatch batch) {
   parts.front().reserved_bytes = batch.reserved_bytes;
   outstanding_ += static_cast<std::int64_t>(parts.size()) - 1;
   PartitionQueue& queue = partitions_[slot];
+  topics_[topic_index(queue.topic)].compression.reset();
   Sequence sequence = whole.base_sequence;
   for (OutBatch& part : parts) {
     c.step().note(note::BatchSplit{

@@ -250,11 +250,7 @@ bool Producer::connected(Context& c, Lane& lane) {
 void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
   ++batch.attempts;
   if (batch.built && (batch.has_sequence() || !config_.enable_idempotence)) return;
-  if (!config_.enable_idempotence) {
-    batch.built = batch.builder.build();
-    spare_ = std::exchange(batch.builder, {});
-    return;
-  }
+  if (!config_.enable_idempotence) return build(queue, batch, {}, protocol::kNoSequence);
   if (queue.identity != identity_) {
     // Of an older epoch, and all of its batches have ended: sequences start anew.
     ENSURE(!queue.has_sent_batches());
@@ -265,10 +261,19 @@ void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
   if (batch.built) {
     batch.stamp(identity_, sequence);
   } else {
-    batch.built = batch.builder.build(identity_.id, identity_.epoch, sequence);
-    spare_ = std::exchange(batch.builder, {});
+    build(queue, batch, identity_, sequence);
   }
   queue.next_sequence = advance(sequence, batch.records());
+}
+
+void Producer::build(const PartitionQueue& queue, OutBatch& batch, ProducerIdentity identity,
+                     Sequence sequence) {
+  const auto plain = static_cast<std::int64_t>(batch.builder.size_bytes());
+  batch.built = batch.builder.build(identity.id, identity.epoch, sequence);
+  spare_ = std::exchange(batch.builder, {});
+  if (codec_ == protocol::Codec::kNone) return;
+  topics_[topic_index(queue.topic)].compression.observe(plain, batch.size_bytes(),
+                                                        config_.record_weight);
 }
 
 void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batches) {
