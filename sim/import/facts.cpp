@@ -51,6 +51,20 @@ std::vector<std::string> Notes::lines() const {
   return out;
 }
 
+void Facts::identify(const std::string& topic, const std::string& id) {
+  constexpr std::size_t kIdLength = 22;
+  if (id.size() != kIdLength) return;
+  TopicFacts& facts = topics[topic];
+  const std::string before = std::exchange(facts.id, id);
+  if (before.empty() || before == id) return;
+  notes.add(Notes::Kind::kAssumed, "of several topics with one name, the last one described holds",
+            topic);
+  std::erase_if(facts.replicas,
+                [&](const auto& one) { return !facts.reassigned.contains(one.first); });
+  facts.described_partitions = 0;
+  facts.partitions = facts.replicas.empty() ? 0 : facts.replicas.rbegin()->first + 1;
+}
+
 void Facts::place(const std::string& topic, std::int32_t partition, Replicas replicas) {
   TopicFacts& facts = topics[topic];
   facts.partitions = std::max(facts.partitions, partition + 1);

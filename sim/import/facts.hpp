@@ -27,6 +27,7 @@ struct BrokerFacts {
 };
 
 struct TopicFacts {
+  std::string id;  // empty: not known
   std::int32_t partitions = 0;
   std::int32_t described_partitions = 0;  // the PartitionCount of kafka-topics
   std::int32_t replication_factor = 0;    // 0: no source has described the topic as a whole
@@ -83,11 +84,12 @@ struct Facts {
   std::set<BrokerId> controllers_with_file;
   std::size_t controller_addresses = 0;  // in controller.quorum.bootstrap.servers
   bool zookeeper = false;
-  std::size_t zookeeper_addresses = 0;  // in zookeeper.connect; 0: not known
-  std::optional<bool> elr;
-  Properties server_config;                     // of brokers whose id is not known
-  std::optional<Properties> controller_config;  // from the files of separate controllers
-  std::set<std::string> in_broker_files;        // names of configs
+  std::size_t zookeeper_addresses = 0;                     // in zookeeper.connect; 0: not known
+  std::optional<bool> elr;                                 // if a source states it
+  bool lines_with_elr = false, lines_without_elr = false;  // of kafka-topics
+  Properties server_config;                                // of brokers whose id is not known
+  std::optional<Properties> controller_config;             // from the files of separate controllers
+  std::set<std::string> in_broker_files;                   // names of configs
   std::map<std::string, TopicFacts> topics;
   bool has_rollback = false;  // a source has the JSON that undoes a reassignment
   bool knows_groups = false;  // a source has listed them, even if there are none
@@ -98,6 +100,8 @@ struct Facts {
   std::set<std::string> unread;  // what the cluster refused to tell: "configs of topics"
   Notes notes;
 
+  // Forgets the described partitions if the topic had another id before.
+  void identify(const std::string& topic, const std::string& id);
   // Notes it if the partition had other replicas before.
   void place(const std::string& topic, std::int32_t partition, Replicas replicas);
   // The same for a planned assignment, which only a later plan overrides.

@@ -153,7 +153,17 @@ void note_unknown_of_brokers(Facts& facts) {
                 std::to_string(id));
     }
   }
-  if (!facts.elr) notes.add(Notes::Kind::kAssumed, "eligible leader replicas (KIP-966) are on");
+}
+
+bool has_elr(Facts& facts) {
+  if (facts.elr) return *facts.elr;
+  const bool on = facts.lines_with_elr || !facts.lines_without_elr;
+  facts.notes.add(Notes::Kind::kAssumed,
+                  fmt::format("eligible leader replicas (KIP-966) are {}",
+                              !on                       ? "off, as the output shows none"
+                              : facts.lines_without_elr ? "on, though some lines do not show them"
+                                                        : "on"));
+  return on;
 }
 
 // The scenario's name of each rack. Legal names stay as they are.
@@ -221,7 +231,7 @@ Result<> add_servers(Facts& facts, std::size_t least, scenario::Cluster& cluster
   drop_topic_defaults(common);
   common = compatible_configs(kServer, {}, common, facts.notes);
   cluster.config = config_map(common);
-  cluster.elr = facts.elr.value_or(true) && !cluster.has_zookeeper();
+  cluster.elr = has_elr(facts) && !cluster.has_zookeeper();
   std::map<std::string, std::string> racks = rack_names(facts);
   set_controller_racks(facts, racks, cluster);
   for (const auto& [id, broker] : facts.brokers) {

@@ -22,8 +22,8 @@ struct LabelRow {
 };
 // A label stands before those that it ends with.
 constexpr std::array<LabelRow, 20> kLabels = {{{"Topic", Label::kTopic},
-                                               {"TopicId", Label::kOther},
-                                               {"Topic Id", Label::kOther},
+                                               {"TopicId", Label::kTopicId},
+                                               {"Topic Id", Label::kTopicId},
                                                {"PartitionCount", Label::kPartitionCount},
                                                {"Partition Count", Label::kPartitionCount},
                                                {"ReplicationFactor", Label::kReplicationFactor},
@@ -213,7 +213,11 @@ std::string TopicLines::add_topic() {
     return fmt::format("PartitionCount must be a number from 1 to {}", kPartitionsMax);
   const std::int32_t factor = to_index(value(Label::kReplicationFactor)).value_or(0);
   if (factor < 1 || factor > 32) return "ReplicationFactor must be a number from 1 to 32";
+  facts_.identify(topic_, value(Label::kTopicId));
   TopicFacts& topic = facts_.topics[topic_];
+  if (topic.described_partitions > 0 && topic.described_partitions != partitions)
+    facts_.notes.add(Notes::Kind::kAssumed, "of several partition counts, the greatest holds",
+                     topic_);
   topic.partitions = std::max(topic.partitions, partitions);
   topic.described_partitions = std::max(topic.described_partitions, partitions);
   topic.replication_factor = factor;
@@ -253,11 +257,9 @@ std::string TopicLines::add_partition() {
   if (!led || (has(Label::kIsr) && ids_in(value(Label::kIsr)).size() < replicas.size())) {
     facts_.notes.add(Notes::Kind::kAssumed, kRecovered, name);
   }
-  if (has(Label::kIsr) && (!has(Label::kElr) || value(Label::kElr).starts_with("N/A")) &&
-      !facts_.elr) {
-    facts_.elr = false;
-    facts_.notes.add(Notes::Kind::kAssumed,
-                     "eligible leader replicas (KIP-966) are off, as the output shows none");
+  if (has(Label::kIsr)) {
+    const bool shown = has(Label::kElr) && !value(Label::kElr).starts_with("N/A");
+    (shown ? facts_.lines_with_elr : facts_.lines_without_elr) = true;
   }
   facts_.place(topic, partition, std::move(replicas));
   found_ = true;

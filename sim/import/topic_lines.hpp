@@ -24,6 +24,7 @@ class TopicLines {
  public:
   enum class Label : std::uint8_t {
     kTopic,
+    kTopicId,
     kPartitionCount,
     kReplicationFactor,
     kConfigs,
