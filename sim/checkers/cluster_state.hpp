@@ -273,6 +273,8 @@ struct PartitionState : cluster::Partition {
   std::map<Offset, std::uint64_t> removals;
   std::map<Offset, std::uint64_t> compactions;  // the same for compacted_below
 
+  // False for a partition that only a client has named.
+  [[nodiscard]] bool exists() const { return !replicas.empty() || !states.empty(); }
   // Null when the node has none, or told nothing of it.
   [[nodiscard]] const ReplicaState* replica(NodeId id) const {
     for (const ReplicaState& one : states) {

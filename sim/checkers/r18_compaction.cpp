@@ -9,16 +9,14 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
-#include "engine/protocol/control.hpp"
-#include "engine/protocol/records.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
+#include "sim/checkers/kept_records.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/workload/application.hpp"
-#include "sim/workload/record_value.hpp"
 #include "sim/workload/uid_set.hpp"
 #include "sim/world/world.hpp"
 
@@ -26,87 +24,6 @@ namespace logarium::checkers {
 namespace {
 
 using log::file_path;
-
-// A record as it lies in a file.
-struct Kept {
-  std::optional<std::uint64_t> key;
-  std::optional<std::uint64_t> value;  // none: a tombstone
-  Uid uid = kNoUid;                    // of what a simulated application wrote
-  ProducerId transaction = protocol::kNoProducerId;
-  std::int64_t timestamp_ms = 0;
-  std::optional<std::int64_t> delete_horizon;  // of a tombstone
-};
-bool is_same_record(const Kept& a, const Kept& b) {
-  return std::tie(a.key, a.value, a.uid, a.transaction, a.timestamp_ms) ==
-         std::tie(b.key, b.value, b.uid, b.transaction, b.timestamp_ms);
-}
-using KeptRecords = std::map<Offset, Kept>;
-struct KeptMarker {
-  bool commits = false;
-  std::optional<std::int64_t> delete_horizon;
-};
-using KeptMarkers = std::map<std::pair<ProducerId, Offset>, KeptMarker>;
-
-// Adds the records of a segment file; false when it holds damage.
-bool read_records(const world::FileSystem& files, const std::string& path, KeptRecords& out,
-                  KeptMarkers* markers = nullptr) {
-  const auto inode = files.find(path);
-  if (inode == world::FileSystem::kNone) return false;
-  bool sound = true;
-  for_each_batch(files.file(inode), [&](const protocol::Batch& batch) {
-    sound = sound && batch.readable() && batch.crc_matches();
-    if (!sound) return;
-    if (batch.is_control()) {
-      const auto marker = markers == nullptr ? std::nullopt : protocol::marker_of(batch);
-      if (marker)
-        (*markers)[{batch.producer_id, batch.base_offset}] = {marker->commits(),
-                                                              batch.delete_horizon()};
-      return;
-    }
-    protocol::RecordReader reader(batch);
-    protocol::RecordView record;
-    while (reader.next(record)) {
-      Kept& kept = out.try_emplace(out.end(), record.offset)->second;
-      if (record.key) kept.key = hash_bytes(*record.key);
-      if (record.value) kept.value = hash_bytes(*record.value);
-      if (batch.is_transactional()) kept.transaction = batch.producer_id;
-      if (!record.value) kept.delete_horizon = batch.delete_horizon();
-      kept.timestamp_ms = record.timestamp;
-      kept.uid = workload::uid_of(record).value_or(kNoUid);
-    }
-    sound = !reader.error();
-  });
-  return sound;
-}
-
-// Aborted records say nothing of their keys. A marker decides before it is replicated, since its
-// coordinator has stored the decision first.
-void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& records,
-                  const KeptMarkers& markers = {}) {
-  if (!state.transactions().active()) return;
-  const PartitionState& partition = *state.find(ref);
-  std::erase_if(records, [&](const auto& record) {
-    const auto outcome = state.transactions().outcome_at(partition, record.first);
-    // After a loss a replica may still have other records there than the committed log.
-    if (outcome != note::TransactionOutcome::kUnknown &&
-        (markers.empty() || !partition.rewritten(record.first)))
-      return outcome == note::TransactionOutcome::kAborted;
-    const auto marker = markers.lower_bound({record.second.transaction, record.first});
-    return marker != markers.end() && marker->first.first == record.second.transaction &&
-           !marker->second.commits;
-  });
-}
-
-// The base offset of the first segment file from `from` on.
-std::optional<Offset> segment_from(const world::FileSystem& files, const std::string& directory,
-                                   Offset from) {
-  const std::string* name = files.name_after(directory, fmt::format("{:020}", from.value()));
-  for (; name != nullptr; name = files.name_after(directory, *name)) {
-    const auto parsed = log::parse_offset_name(*name);
-    if (parsed && parsed->suffix == log::kLogSuffix) return parsed->base;
-  }
-  return std::nullopt;
-}
 
 // The segments that a cleaner has replaced, their replacement, and what follows them in the log.
 // Aborted records are left out.
@@ -564,12 +481,26 @@ class Compaction final : public CheckerOf<Compaction> {
       if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
       const bool lost = without_lost(own, partition) == without_lost(of_leader, partition);
       if (lost && findings.excuse(kCompaction, Excuse::kLostRecords, scope)) continue;
+      const std::uint64_t key = first_difference(of_leader, own);
       report(findings, moment_of(moment, replica.node),
              {fmt::format("the compacted logs of {} differ between {} and {}",
                           name_of(partition.ref), name_of(leader->id), name_of(replica.id)),
-              fmt::format("the same newest value for each of {} keys", of_leader.size()),
-              fmt::format("{} keys, or different values", own.size())});
+              "the same newest value for each key",
+              fmt::format("a key has {} on {}, and {} on {}", place_of(of_leader, key),
+                          name_of(leader->id), place_of(own, key), name_of(replica.id)),
+              causes_in(partition)});
     }
+  }
+  // REQUIRES: they differ.
+  static std::uint64_t first_difference(const Values& one, const Values& other) {
+    const auto [a, b] = std::ranges::mismatch(one, other);
+    return a == one.end() || (b != other.end() && b->first < a->first) ? b->first : a->first;
+  }
+  static std::string place_of(const Values& values, std::uint64_t key) {
+    const auto value = values.find(key);
+    return value == values.end()
+               ? "no value"
+               : fmt::format("its value at offset {}", value->second.first.value());
   }
 
   std::vector<note::SegmentCompacted> compacted_;  // in this event

@@ -139,7 +139,7 @@ void Sends::read_on(Scan& scan, const PartitionState& partition, const ReplicaSt
     Scan::First& first = scan.firsts[batch.producer];
     if (first.number == kNoContent || first.life < batch.life)
       first = {number, batch.written_as, batch.life};
-    scan.lasts[batch.producer] = entry.base;
+    scan.lasts[batch.producer] = {entry.base, entry.leader_epoch};
     if (!batch.ended()) scan.waiting.emplace_back(entry.base, number);
   }
 }
@@ -154,8 +154,11 @@ std::set<NodeIndex> Sends::with_lost_sequences(const Scan& scan,
       if (entry.sent == kNoContent || entry.base < cut.from) continue;
       const SentBatch batch = at(partition.ref, entry.sent);
       const auto last = scan.lasts.find(batch.producer);
-      if (batch.idempotent && (last == scan.lasts.end() || last->second < cut.from))
-        found.insert(batch.producer);
+      // The new leader may have been writing the first of those batches when it was elected.
+      const bool missing =
+          last == scan.lasts.end() || last->second.base < cut.from ||
+          (last->second.base < entry.base && last->second.epoch < cut.leader_epoch);
+      if (batch.idempotent && missing) found.insert(batch.producer);
     }
   }
   return found;

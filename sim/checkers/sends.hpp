@@ -91,10 +91,14 @@ class Sends {
       Sequence written_as;
       Incarnation life;
     };
+    struct Last {
+      Offset base;
+      LeaderEpoch epoch;
+    };
     std::size_t entries = 0;
     std::uint64_t chain = 0;                                // of the last of them
     std::map<NodeIndex, First> firsts;                      // by idempotent producer
-    std::map<NodeIndex, Offset> lasts;                      // the same
+    std::map<NodeIndex, Last> lasts;                        // the same
     std::vector<std::pair<Offset, ContentNumber>> waiting;  // idempotent ones that had not ended
   };
   void read_on(Scan& scan, const PartitionState& partition, const ReplicaState& leader) const;

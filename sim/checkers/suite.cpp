@@ -108,8 +108,16 @@ bool Suite::learn_promise(const world::World& world, world::NodeIndex node, Uuid
     const auto entry = level->find("min.insync.replicas");
     entries += entry == level->end() ? "," : entry->second + ",";
   }
-  state_.set_promise(topic, {config.min_insync_replicas, config.unclean_leader_election_enable,
-                             found->name, entries});
+  // The files of servers may differ, and elections follow that of the active controller.
+  const auto active = state_.controllers().active();
+  const server::ServerNode* elector =
+      active ? server_at(world, world::NodeIndex(*active)) : nullptr;
+  const bool unclean =
+      elector == nullptr || elector == server
+          ? config.unclean_leader_election_enable
+          : image->topic_config(elector->setup()->config.topic_defaults, found->name)
+                .unclean_leader_election_enable;
+  state_.set_promise(topic, {config.min_insync_replicas, unclean, found->name, entries});
   return true;
 }
 
@@ -127,6 +135,10 @@ void Suite::learn_changed_promises(const world::World& world, world::NodeIndex n
     if (image->configs().same_object(promised_by_)) return;
     promised_by_ = image->configs();
   }
+  forget_promises();
+}
+
+void Suite::forget_promises() {
   for (const PartitionState& partition : state_.partitions()) {
     if (partition.ref.partition == PartitionIndex(0) && partition.ref != kMetadataPartition &&
         !partition.deleted) {
@@ -138,6 +150,8 @@ void Suite::learn_changed_promises(const world::World& world, world::NodeIndex n
 void Suite::hear_of_promises(const world::World& world, world::NodeIndex node, const Note& note) {
   if (const auto* created = note.get_if<note::TopicCreated>()) {
     promises_due_.insert(created->topic);
+  } else if (note.is<note::ControllerActive>()) {
+    forget_promises();
   } else {
     learn_changed_promises(world, node);
   }
@@ -269,7 +283,8 @@ void Suite::on_event(const world::World& world, const world::EventView& event) {
 }
 
 void Suite::hear_of_notes(const world::World& world, const world::EventView& event) {
-  constexpr NoteSet kOfPromises = NoteSet::of<note::TopicCreated, note::MetadataApplied>();
+  constexpr NoteSet kOfPromises =
+      NoteSet::of<note::TopicCreated, note::MetadataApplied, note::ControllerActive>();
   const ClusterState::At at{event.number, event.time, event.node, event.node_now};
   const auto learn_due = [&] {
     std::erase_if(promises_due_, [&](Uuid topic) {

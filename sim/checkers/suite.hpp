@@ -58,6 +58,7 @@ class Suite {
   void hear_of_election(const world::World& world, world::NodeIndex node, const Message& message);
   bool learn_promise(const world::World& world, world::NodeIndex node, Uuid topic);
   void hear_of_member(const world::World& world, world::NodeIndex node);
+  void forget_promises();  // they are learned again at the end of the event
   void learn_changed_promises(const world::World& world, world::NodeIndex node);
 
   ClusterState state_;

@@ -334,11 +334,19 @@ void note_topics(Drill& drill, std::string_view note, std::vector<std::string> n
 
 void note_unclean_elections(Drill& drill) {
   const std::string name = "unclean.leader.election.enable";
+  const auto allows = [&name](const scenario::ConfigMap& config) {
+    return config.contains(name) && lower_case(config.at(name).text) == "true";
+  };
+  // Elections follow the file of the active controller, which may be a broker.
+  const scenario::Cluster& cluster = drill.steady.cluster;
+  const bool brokers_elect =
+      cluster.has_zookeeper() || cluster.roles != scenario::RolesKind::kSeparate;
+  const bool by_default = allows(cluster.config) ||
+                          (brokers_elect && std::ranges::any_of(cluster.per_broker, allows,
+                                                                &scenario::BrokerOverride::config));
   std::vector<std::string> topics;
   for (const scenario::Topic& topic : drill.steady.topics) {
-    const scenario::ConfigMap& config =
-        topic.config.contains(name) ? topic.config : drill.steady.cluster.config;
-    if (config.contains(name) && lower_case(config.at(name).text) == "true" && !topic.implied &&
+    if ((topic.config.contains(name) ? allows(topic.config) : by_default) && !topic.implied &&
         (topic.assignment.empty() ? topic.replication_factor.value() > 1
                                   : topic.assignment.front().size() > 1))
       topics.push_back(topic.name);
