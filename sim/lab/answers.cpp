@@ -236,13 +236,19 @@ std::string state_json(const Lab& lab) {
 
 std::string records_json(const Lab& lab, const std::string& topic) {
   const Fates fates(lab.run(), lab.ledger(), {topic}, Fates::DeletedTopics::kNotStored);
-  std::map<std::uint64_t, const char*> hidden;  // by identity: what their transactions are
+  struct Hidden {
+    const char* transaction = nullptr;
+    std::set<std::string> groups;  // that read uncommitted records
+  };
+  std::map<std::uint64_t, Hidden> hidden;  // by identity
   std::string out;
   fates.each_stored([&](const StoredRecord& stored) {
     if (!stored.visible) {
       const auto outcome = lab.run().suite().state().transactions().outcome_at(
           stored.partition, stored.record.offset);
-      hidden[stored.identity] = outcome == note::TransactionOutcome::kUnknown ? "open" : "aborted";
+      Hidden& one = hidden[stored.identity];
+      one.transaction = outcome == note::TransactionOutcome::kUnknown ? "open" : "aborted";
+      one.groups.merge(groups_sent(lab.run().history(), stored));
       return;
     }
     const PartitionRef ref = stored.partition.ref;
@@ -259,8 +265,10 @@ std::string records_json(const Lab& lab, const std::string& topic) {
       if (fate->last != &attempt || fate->stored >= fate->sent() || !listed.insert(identity).second)
         return;
       Json line = record_json(attempt.partition.partition, record, fate);
-      if (const auto why = hidden.find(identity); why != hidden.end())
-        line["transaction"] = why->second;
+      if (const auto why = hidden.find(identity); why != hidden.end()) {
+        line["transaction"] = why->second.transaction;
+        line["groups"] = why->second.groups;
+      }
       for (const char* outcome : fate->unstored()) {
         line["outcome"] = outcome;
         out += dumped(line, -1);

@@ -40,15 +40,31 @@ std::string shortened(ByteView bytes) {
 struct Place {
   PartitionIndex partition;
   Offset offset;
+  bool tombstone = false;
 };
 
-std::string twice_text(const StoredRecord& stored, Place first, const Fate* repeated) {
+// By the part that repeats.
+std::string name_of(const RecordView& record, const std::optional<Unique>& unique) {
+  if (const auto part = unique ? unique_part(record, *unique) : std::nullopt) {
+    return fmt::format("{} {}",
+                       unique->by == Unique::By::kKey     ? "key"
+                       : unique->by == Unique::By::kValue ? "value"
+                                                          : "header " + printable(unique->header),
+                       shortened(*part));
+  }
+  return record.key     ? "key " + shortened(*record.key)
+         : record.value ? "value " + shortened(*record.value)
+                        : std::string("a record");
+}
+
+std::string twice_text(const StoredRecord& stored, const std::optional<Unique>& unique, Place first,
+                       const Fate* repeated) {
   const RecordView& record = stored.record;
-  const std::string what = record.key     ? "key " + shortened(*record.key)
-                           : record.value ? "value " + shortened(*record.value)
-                                          : std::string("a record");
+  const std::string what = name_of(record, unique);
   const std::string why =
-      repeated == nullptr
+      repeated == nullptr && first.tombstone == record.value.has_value()
+          ? "one of them is a tombstone"
+      : repeated == nullptr
           ? "it was sent again as a new record, which an idempotent producer cannot detect"
       : repeated->last->batch.has_producer_id()
           ? "its producer sent it again with a different producer id or epoch"
@@ -89,13 +105,13 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     if (unique) ++(part ? out.compared : out.without)[stored.topic];
     if (!part && repeated == nullptr) return;
     const std::uint64_t kind = kind_of(stored, part);
-    const Place here{stored.partition.ref.partition, stored.record.offset};
+    const Place here{stored.partition.ref.partition, stored.record.offset, !stored.record.value};
     Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
     if (++one.times <= (part ? 1 : repeated->sent())) return;
     out.copies.push_back({stored.partition.ref, stored.record.offset});
     kinds.push_back(kind);
     if (out.examples.size() < kExamplesMax) {
-      out.examples.push_back(twice_text(stored, one.first, repeated));
+      out.examples.push_back(twice_text(stored, unique, one.first, repeated));
     }
   });
   if (!kinds.empty()) add_writers(unique, kinds, out);

@@ -421,6 +421,32 @@ void WireCommits::add_withheld_offsets(const Committer& who, std::vector<history
       who.key, in_seconds(time_covered(withheld), 1))));
 }
 
+// The application may have given up, or have nothing more to commit. A fenced producer is not meant
+// to commit again.
+void WireCommits::add_last_refusal(const Committer& who, std::vector<history::Period>& doubts,
+                                   run::Evidence& evidence) const {
+  const Committing& state = committers_.at(who);
+  if (state.error == ErrorCode::kNone || will_retry(state.error) || !state.pending.empty()) return;
+  const std::string client = run::client_name(run_, who.client);
+  const bool of_offsets = who.kind == Committer::Kind::kOffsets;
+  if (!of_offsets && (state.error == ErrorCode::kProducerFenced ||
+                      state.error == ErrorCode::kInvalidProducerEpoch)) {
+    evidence.remarks.push_back(printable(
+        fmt::format("{} got {} for {} and has not committed since: another producer has taken that "
+                    "transactional id, or its transaction has timed out",
+                    client, protocol::name_of(state.error), who.key)));
+    return;
+  }
+  const history::Period since{state.attempt_ended, run_.world().now()};
+  if (!of_offsets || !state.present || !run_.history().commit_waiters().at(who).failing() ||
+      since.length() <= history::kStall)
+    return;
+  doubts.push_back(since);
+  evidence.remarks.push_back(printable(fmt::format(
+      "the last offset commit of {} for group {} failed with {}, and it has sent none for {} s",
+      client, who.key, protocol::name_of(state.error), in_seconds(since.length(), 1))));
+}
+
 // `doubts` begins with the waits that count.
 void WireCommits::add_loops(const Committer& who, const std::vector<history::Period>& loops,
                             std::vector<history::Period>& doubts, run::Evidence& evidence) const {
@@ -453,16 +479,7 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
     add_loops(who, loops[who], all, evidence);
     all.insert(all.end(), state.doubts.begin(), state.doubts.end());
     if (state.is_cut_off()) all.push_back(*state.cut_off);
-    const history::Period since_refusal{state.attempt_ended, run_.world().now()};
-    if (who.kind == Committer::Kind::kOffsets && state.present && state.pending.empty() &&
-        state.error != ErrorCode::kNone && !will_retry(state.error) && waiters.at(who).failing() &&
-        since_refusal.length() > history::kStall) {
-      all.push_back(since_refusal);
-      evidence.remarks.push_back(printable(fmt::format(
-          "the last offset commit of {} for group {} failed with {}, and it has sent none for {} s",
-          run::client_name(run_, who.client), who.key, protocol::name_of(state.error),
-          in_seconds(since_refusal.length(), 1))));
-    }
+    add_last_refusal(who, all, evidence);
     if (const auto expelled = times_expelled(who); !expelled.empty()) {
       all.insert(all.end(), expelled.begin(), expelled.end());
       evidence.remarks.push_back(printable(fmt::format(

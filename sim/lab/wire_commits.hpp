@@ -95,6 +95,8 @@ class WireCommits {
   void offsets_accepted(Committing& state);
   // Committing::expelled, and the present such time.
   [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;
+  void add_last_refusal(const history::Committer& who, std::vector<history::Period>& doubts,
+                        run::Evidence& evidence) const;
   void add_withheld_offsets(const history::Committer& who, std::vector<history::Period>& doubts,
                             run::Evidence& evidence) const;
   void add_loops(const history::Committer& who, const std::vector<history::Period>& loops,

@@ -422,6 +422,54 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
   history().positioned(id, ref, to, anew ? Skip::kNewStart : why, now);
 }
 
+void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked) {
+  Fetching& fetching = fetches_[line][ref];
+  const auto [broker, to, read_committed] = asked;
+  if (fetching.readers.empty()) resume_membership(client, ref, to);
+  if (fetching.readers.empty() && is_new_to(client, ref)) doubts_.first_fetch(client.node, ref, to);
+  bind(client, ref, fetching);
+  fetching.current = true;
+  fetching.broker = broker;
+  fetching.read_committed = read_committed;
+  for (const history::ReaderId reader : readers_of(fetching)) {
+    // Another of its connections may have given the partition up.
+    if (!history().readers()[reader].joins) history().assigned(reader, ref, run_.world().now());
+    // The Java client fetches a partition again only when poll() has returned all of it.
+    if (client.software.starts_with("apache-kafka-java")) doubts_.unread().taken(reader, ref, to);
+    const std::uint32_t rebalances = history().readers()[reader].rebalances;
+    doubts_.fetches(line, {client.node, broker, reader, ref}, to,
+                    ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
+  }
+  const Offset before = std::exchange(fetching.asked, to);
+  // An offset beyond the log is no position: the client will be told to reset it.
+  const bool moved = (to != before || fetching.beyond) && to != fetching.next && to >= Offset(0);
+  fetching.beyond = moved && to > history().partitions().at(ref).end;
+  if (!moved || fetching.beyond) return;
+  const Hint hint = std::exchange(hints_[{client.node, ref}], {});
+  // Nor is one below it, unless the client's group had come that far.
+  if (to < run_.suite().state().find(ref)->ghost_start && hint.committed != to) return;
+  for (const history::ReaderId reader : readers_of(fetching)) {
+    history().reader(reader).read_committed = read_committed;
+    namesakes_.moved(line, {client.node, broker, reader, ref}, to,
+                     hint.resumes_at(to) ? hint.group : "");
+    position(client, reader, ref, to, hint, before < Offset(0));
+  }
+  run_.clients().skip_invisible(run_.suite().state(), ref);
+}
+
+// A fetch session that names its topics goes on at the same offset in a re-created topic.
+void WireReads::inherit(Ledger::Line line, const Client& client, PartitionRef ref) {
+  const std::map<PartitionRef, Fetching>& own = fetches_[line];
+  if (own.contains(ref) && own.at(ref).asked >= Offset(0)) return;
+  auto former = history().partitions().at(ref).predecessor;
+  for (; former; former = history().partitions().at(*former).predecessor) {
+    const auto old = own.find(*former);
+    if (old == own.end() || old->second.asked < Offset(0)) continue;
+    return ask(line, client, ref,
+               {old->second.broker, old->second.asked, old->second.read_committed});
+  }
+}
+
 void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
                       const protocol::FetchRequest& request) {
   std::map<PartitionRef, Fetching>& own = fetches_[line];
@@ -437,40 +485,9 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
   for (const auto& topic : request.topics) {
     for (const auto& partition : topic.partitions) {
       const auto ref = known(topic.topic, topic.topic_id, partition.partition);
-      if (!ref) continue;
-      Fetching& fetching = own[*ref];
-      const Offset to(partition.fetch_offset);
-      if (fetching.readers.empty()) resume_membership(client, *ref, to);
-      if (fetching.readers.empty() && is_new_to(client, *ref))
-        doubts_.first_fetch(client.node, *ref, to);
-      bind(client, *ref, fetching);
-      fetching.current = true;
-      fetching.read_committed = request.isolation_level == 1;
-      for (const history::ReaderId reader : readers_of(fetching)) {
-        // Another of its connections may have given the partition up.
-        if (!history().readers()[reader].joins)
-          history().assigned(reader, *ref, run_.world().now());
-        // The Java client fetches a partition again only when poll() has returned all of it.
-        if (client.software.starts_with("apache-kafka-java"))
-          doubts_.unread().taken(reader, *ref, to);
-        const std::uint32_t rebalances = history().readers()[reader].rebalances;
-        doubts_.fetches(line, {client.node, broker, reader, *ref}, to,
-                        ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
-      }
-      const Offset before = std::exchange(fetching.asked, to);
-      // An offset beyond the log is no position: the client will be told to reset it.
-      const bool moved = to != before && to != fetching.next && to >= Offset(0);
-      if (!moved || to > history().partitions().at(*ref).end) continue;
-      const Hint hint = std::exchange(hints_[{client.node, *ref}], {});
-      // Nor is one below it, unless the client's group had come that far.
-      if (to < run_.suite().state().find(*ref)->ghost_start && hint.committed != to) continue;
-      for (const history::ReaderId reader : readers_of(fetching)) {
-        history().reader(reader).read_committed = request.isolation_level == 1;
-        namesakes_.moved(line, {client.node, broker, reader, *ref}, to,
-                         hint.resumes_at(to) ? hint.group : "");
-        position(client, reader, *ref, to, hint, before < Offset(0));
-      }
-      run_.clients().skip_invisible(run_.suite().state(), *ref);
+      if (ref)
+        ask(line, client, *ref,
+            {broker, Offset(partition.fetch_offset), request.isolation_level == 1});
     }
   }
   for (auto& [ref, fetching] : own)
@@ -487,6 +504,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
     for (const auto& partition : topic.partitions) {
       const auto ref = known(topic.topic, topic.topic_id, partition.partition_index);
       if (!ref) continue;
+      if (partition.error_code == protocol::ErrorCode::kNone) inherit(line, client, *ref);
       Fetching& fetching = fetches_[line][*ref];
       if (fetching.readers.empty()) bind(client, *ref, fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;

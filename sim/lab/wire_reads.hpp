@@ -81,6 +81,13 @@ class WireReads {
     std::uint32_t rebalances = 0;  // of its first reader, at the line's last request
     bool read_committed = false;   // so its client drops the aborted records that it is sent
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
+    NodeIndex broker = {};
+    bool beyond = false;  // `asked` was beyond the log, so it is no position yet
+  };
+  struct Asked {
+    NodeIndex broker;
+    Offset offset;
+    bool read_committed = false;
   };
   struct Membership {
     bool active = false;
@@ -144,6 +151,8 @@ class WireReads {
   [[nodiscard]] bool is_empty_group(history::ReaderId reader) const;
   [[nodiscard]] std::vector<history::ReaderId> readers_of(const Fetching& fetching) const;
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
+  void ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked);
+  void inherit(Ledger::Line line, const Client& client, PartitionRef ref);
   void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
              const protocol::FetchRequest& request);
   // How far the other readers that commit for its group have come.
