@@ -275,7 +275,7 @@ logarium_folder(sim/trace WITH cold_sim LINKS engine_group sim_cluster
   PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json HOT hot_sim chunk_* event view)
 logarium_folder(sim/history WITH hot_sim LINKS engine_protocol sim_archive)
 logarium_folder(sim/observers WITH cold_sim LINKS sim_scenario sim_history
-  HOT hot_sim cause_log client_feed group_costs hindrances milestones retention_clues topic_surprises)
+  HOT hot_sim cause_log client_feed* group_costs hindrances milestones retention_clues topic_surprises)
 logarium_folder(sim/run WITH cold_sim LINKS sim_observers HOT hot_sim run)
 logarium_folder(sim/judge WITH rare_sim LINKS sim_run)
 logarium_folder(sim/sites WITH rare_sim LINKS sim_judge)

@@ -116,7 +116,12 @@ std::string never_sent(const Run& run, const Group& group) {
                        unit_text(scenario::Unit::kRate, client.rate.value()),
                        to_string(start + gap), to_string(chaos));
   }
-  return "chaos ended after " + to_string(chaos);
+  const bool stopped = std::ranges::all_of(group.nodes, [&](NodeIndex node) {
+    const checkers::NodeState& state = run.suite().state().node(node);
+    return state.crashed || state.orderly;
+  });
+  return fmt::format("{}chaos ended after {}", stopped ? "a fault stopped the process, and " : "",
+                     to_string(chaos));
 }
 
 std::string error_words(std::int16_t error, const PartitionState* partition) {

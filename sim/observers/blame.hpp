@@ -129,9 +129,11 @@ struct Clues {
   struct Due {
     Instant at;
     bool decided = false;
+    Duration lead = {};  // of the coordinator's clock, when the transaction began
   };
   std::map<TransactionRef, Due> due;
-  std::set<TransactionRef> expired_ids;  // until their next commit
+  std::set<TransactionRef> aborted_early;  // their last timeout came from a clock that was ahead
+  std::set<TransactionRef> expired_ids;    // until their next commit
   std::map<std::pair<NodeIndex, NodeIndex>, Instant>
       lost;  // the last message from one to the other
 };

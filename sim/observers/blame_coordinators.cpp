@@ -463,6 +463,9 @@ Cause Blame::of_transaction(NodeIndex producer) const {
       return {Why::kFenced};
     return cause.why == Why::kRefused ? cause : refusal;
   }
+  if (clues_.aborted_early.contains(aborted->first))
+    return {.why = Why::kTransactionTimeout,
+            .detail = "its clock is ahead, so the timeout came early"};
   const client::ClientNode* node = library(producer);
   if (node == nullptr) return {Why::kTransactionTimeout};
   const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
@@ -526,10 +529,16 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   // While it cannot abort, a shorter timeout would not help.
   const auto from = state ? leader_of(*state) : std::nullopt, to = leader_of(partition);
   const bool able = !stuck && !(from && to && from != to && silent(*from, *to));
-  if (able && !late && due != clues_.due.end() && !due->second.decided) {
+  if (able && due != clues_.due.end() && !due->second.decided) {
     const Duration overdue = scene_.world.now() - due->second.at;
+    const Duration behind = from ? due->second.lead - clock_lead(scene_.world, *from) : Duration{};
+    if (behind > kNotableSkew && overdue.ns >= 0 && overdue < behind) {
+      cause.detail = "its timeout is late, because the coordinator's clock is behind";
+      if (!has_root) return cause;
+    }
     // A producer that runs may still end the transaction itself.
-    if (gone || root.why == Why::kPartitioned || (is_unanswered(root) && overdue.ns >= 0))
+    if (!late &&
+        (gone || root.why == Why::kPartitioned || (is_unanswered(root) && overdue.ns >= 0)))
       cause.advice = sooner_abort(producer.transaction_timeout_ms, interval,
                                   checked_age_ms(shard_at(scene_.world, from, state), id), overdue);
   }

@@ -43,7 +43,8 @@ std::optional<bool> is_still_member(const Scene& scene, const history::Reader& r
 }
 
 // Whether the group has more member ids of these clients than there are clients. A former
-// coordinator can make a member drop an id that the present one still has.
+// coordinator can make a member drop an id that the present one still has. A client that was
+// refused or has died may also have left a pending id.
 bool has_unused_id(const Scene& scene, const history::Reader& reader,
                    const std::vector<NodeIndex>& clients) {
   const auto* coordinator =
@@ -58,6 +59,8 @@ bool has_unused_id(const Scene& scene, const history::Reader& reader,
   for (const auto& [partition, shard] : coordinator->shards()) {
     const auto group = shard.groups().find(reader.group);
     if (shard.loading() || group == shard.groups().end()) continue;
+    if (clients.size() < reader.clients.size() && !group->second.members().pending_empty())
+      return true;
     for (const auto& [number, member] : group->second.members().all())
       members += client_ids.count(member.client_id);
   }

@@ -356,17 +356,23 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     clues_.producers[given->id] = {node, scene.world.incarnation(node),
                                    setup->producer_config()->transaction_timeout_ms};
   } else if (const auto* changed = note.get_if<note::TransactionChanged>()) {
-    on_transaction(*changed, scene.world.now());
+    on_transaction(*changed, scene.world.now(), clock_lead(scene.world, node));
   } else if (note.is<note::FaultBegan>()) {
     next_look_ = scene.world.now();
   }
 }
 
-void CauseLog::on_transaction(const note::TransactionChanged& changed, Instant now) {
+void CauseLog::on_transaction(const note::TransactionChanged& changed, Instant now, Duration lead) {
   using Reason = note::TransactionCause;
   using enum note::TransactionState;
   // A producer whose transaction has timed out is initialised anew, which is no second reason.
   if (changed.cause == Reason::kTimedOut) clues_.aborted_by[changed.transaction] = changed.cause;
+  if (const auto due = clues_.due.find(changed.transaction);
+      changed.cause == Reason::kTimedOut && due != clues_.due.end() && !due->second.decided) {
+    clues_.aborted_early.erase(changed.transaction);
+    if (now < due->second.at && lead - due->second.lead > kNotableSkew)
+      clues_.aborted_early.insert(changed.transaction);
+  }
   if (changed.cause == Reason::kNewProducer)
     clues_.aborted_by.emplace(changed.transaction, changed.cause);
   if (changed.cause == Reason::kExpired) clues_.expired_ids.insert(changed.transaction);
@@ -376,8 +382,9 @@ void CauseLog::on_transaction(const note::TransactionChanged& changed, Instant n
   }
   const auto producer = clues_.producers.find(changed.producer);
   if (changed.state == kOngoing && producer != clues_.producers.end()) {
-    clues_.due.try_emplace(changed.transaction,
-                           Clues::Due{now + milliseconds(producer->second.transaction_timeout_ms)});
+    clues_.due.try_emplace(
+        changed.transaction,
+        Clues::Due{now + milliseconds(producer->second.transaction_timeout_ms), false, lead});
   } else if (changed.state == kPrepareCommit || changed.state == kPrepareAbort) {
     if (Clues::Due& due = clues_.due[changed.transaction]; !due.decided) due = {now, true};
   } else if (changed.state != kPrepareEpochFence) {

@@ -57,7 +57,7 @@ class CauseLog {
 
  private:
   void on_message(const world::EventView& event, const Message& message);
-  void on_transaction(const note::TransactionChanged& changed, Instant now);
+  void on_transaction(const note::TransactionChanged& changed, Instant now, Duration lead);
   void on_producer_id(NodeIndex client, protocol::ErrorCode error, Instant now);
   void on_offset_commit(const Scene& scene, NodeIndex client, NodeIndex broker,
                         const Message& response);

@@ -16,10 +16,9 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/denials.hpp"
-#include "sim/observers/skip_reason.hpp"
 #include "sim/scenario/clients.hpp"
-#include "sim/workload/copy_history.hpp"
-#include "sim/workload/group_consumer_application.hpp"
+#include "sim/workload/application.hpp"
+#include "sim/workload/group_history.hpp"
 
 namespace logarium::run {
 namespace {
@@ -160,7 +159,7 @@ void ClientFeed::name_partitions(const checkers::ClusterState& state, Instant no
   std::erase_if(unnamed_, [&](std::size_t index) {
     const checkers::PartitionState& partition = all[index];
     const std::string& topic = partition.promise.name;
-    if (topic.empty() || partition.deleted) return partition.deleted;
+    if (topic.empty() || partition.deleted || !partition.exists()) return partition.deleted;
     if (!metadata::is_internal(topic)) history_.created(partition.ref, topic, now);
     return true;
   });
@@ -396,191 +395,9 @@ void ClientFeed::look(const Scene& scene) {
       count_sent(*scene.world.application(NodeIndex(i))->history(), client, scene.world.now());
       look_at_producer(scene, NodeIndex(i), *client.writer);
     }
+    if (client.processes_since) follow_poll(scene, NodeIndex(i), client);
     if (client.commits_since)
       commit_waiter(NodeIndex(i)).waits(*client.commits_since, scene.world.now());
-  }
-}
-
-// ---- consumers ----------------------------------------------------------------------------------
-
-void ClientFeed::on_command(const Scene& scene, const Command& command, history::ReaderId reader) {
-  const client::CommandKind kind = static_cast<const client::ClientCommand&>(command).kind;
-  if (kind != client::CommandKind::kAssign && kind != client::CommandKind::kSubscribe) return;
-  const Instant now = scene.world.now();
-  if (kind == client::CommandKind::kAssign) {
-    for (const auto& entry : static_cast<const client::Assign&>(command).partitions) {
-      history_.assigned(reader, entry.partition, now);
-    }
-    return;
-  }
-  std::set<std::string> topics;
-  for (const history::ClientId member : history_.readers()[reader].clients) {
-    // One that is down may come back; one that never came wants nothing.
-    if (scene.world.incarnation(NodeIndex(member)) == Incarnation(0)) continue;
-    const auto* own = dynamic_cast<const workload::GroupConsumerApplication*>(
-        scene.world.application(NodeIndex(member)));
-    if (own != nullptr) topics.insert(own->topics().begin(), own->topics().end());
-  }
-  history_.subscribed(reader, topics, now);
-}
-
-// A copier has processed the records whose outputs it has sent, and commits no others unless it
-// commits first.
-void ClientFeed::abandon_poll(const workload::Application& member, Client& client) {
-  const workload::CopyHistory* copier = member.copy_history();
-  if (copier != nullptr && copier->guarantee != workload::Guarantee::kAtMostOnce) return;
-  auto processed = static_cast<std::int64_t>(client.begun - client.begun_before_poll);
-  for (auto& [ref, range] : std::exchange(client.last_poll, {})) {
-    const std::int64_t done = std::min(processed, range.next - range.from);
-    processed -= done;
-    range.from += done;
-    if (range.from < range.next) history_.abandoned(*client.reader, ref, range);
-  }
-}
-
-void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
-  const std::optional<Instant> since = std::exchange(client.processes_since, std::nullopt);
-  history::Reader& reader = history_.reader(*client.reader);
-  if (!since || !reader.joins) return;
-  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
-  if (library == nullptr || library->setup() == nullptr) return;
-  const Duration limit =
-      milliseconds(std::get<ConsumerConfig>(library->setup()->config).max_poll_interval_ms);
-  const Duration took = scene.world.now() - *since;
-  history::Reader::LatePolls& late = reader.late_polls;
-  late.lately = took > limit;
-  if (late.lately) late = {late.count + 1, std::max(late.longest, took), limit, true};
-}
-
-void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& note,
-                                Client& client) {
-  const history::ReaderId reader = *client.reader;
-  if (const auto* reset = note.get_if<note::PositionReset>()) {
-    const bool without_offset =
-        client.without_offset.erase(reset->partition) > 0 || !history_.readers()[reader].joins;
-    history::Skip why = reason_for(*reset, scene.state,
-                                   missing_offset(scene.state, history_, reader, reset->partition),
-                                   without_offset && reset->cause != note::ResetCause::kSeek);
-    const auto set =
-        checkpoints_.find({group_ref(history_.readers()[reader].group), reset->partition});
-    if (why == history::Skip::kCommittedEarly && set != checkpoints_.end() &&
-        set->second == reset->to)
-      why = history::Skip::kOffsetsReset;
-    history_.member_moved(reader, reset->partition, node.value(), reset->to);
-    if (is_superseded(scene.state, node, reset->partition) &&
-        reset->to <= history_.reading(reader, reset->partition)->reached)
-      return;
-    history_.positioned(reader, reset->partition, reset->to, why, scene.world.now());
-    skip_invisible(scene.state, reset->partition);
-  } else if (const auto* found = note.get_if<note::TruncationDetected>()) {
-    // Without a reset policy no new position follows, and the records from there on stay pending.
-    if (found->end >= Offset(0) && found->end < found->position) {
-      history_.positioned(reader, found->partition, found->end, history::Skip::kTruncation,
-                          scene.world.now());
-    }
-  } else if (const auto* told = note.get_if<note::PositionFromCommit>()) {
-    if (told->offset < Offset(0)) client.without_offset.insert(told->partition);
-  } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
-    history_.committed(reader, acked->partition, acked->offset);
-    const Instant now = scene.world.now();
-    history_.offset_commit_succeeded(
-        committer(node), std::exchange(client.commits_since, std::nullopt).value_or(now), now);
-  } else if (note.is<note::MemberJoined>()) {
-    ++history_.reader(reader).rebalances;
-  } else if (note.is<note::ProcessEnded>()) {
-    client.without_offset.clear();
-    client.commits_since.reset();
-    client.processes_since.reset();
-    history_.committer_stopped(committer(node), last_look_);
-    client.ended = scene.world.now();
-  } else if (note.is<note::ProcessStarted>() && client.ended) {
-    if (scene.world.now() - *client.ended <= history::kStall) commit_waiter(node).resume();
-  }
-}
-
-history::Committer ClientFeed::committer(NodeIndex member) const {
-  const history::Reader& reader = history_.readers()[*clients_[member.value()].reader];
-  return {history::Committer::Kind::kOffsets, member.value(), reader.group};
-}
-
-// A client that is no member any more refuses a commit itself.
-void ClientFeed::follow_own_refusals(const world::EventView& event) {
-  if (event.input == nullptr || !std::holds_alternative<CommandInput>(*event.input)) return;
-  for (const Action& action : event.effects->actions) {
-    const auto* answer = std::get_if<Answer>(&action);
-    const CommandResult* result = answer == nullptr ? nullptr : answer->result.get();
-    if (result == nullptr || typeid(*result) != typeid(client::CommitResult)) continue;
-    const protocol::ErrorCode error = static_cast<const client::CommitResult*>(result)->error;
-    if (error != protocol::ErrorCode::kNone)
-      history_.offset_commit_failed(committer(event.node), error, event.time, event.time);
-  }
-}
-
-void ClientFeed::follow_commits(const Scene& scene, const world::EventView& event, Client& client) {
-  const Node* node = scene.world.node(event.node);
-  const bool commits = node != nullptr && typeid(*node) == typeid(client::ClientNode) &&
-                       static_cast<const client::ClientNode*>(node)->commits_offsets();
-  if (!commits && !client.commits_since) return follow_own_refusals(event);
-  if (commits == client.commits_since.has_value()) return;
-  if (commits) {
-    client.commits_since = event.time;
-    return;
-  }
-  const auto* library = dynamic_cast<const client::ClientNode*>(node);
-  const auto error = library == nullptr ? protocol::ErrorCode::kNone
-                                        : library->read_blocker({}, event.node_now.monotonic).error;
-  const Instant since = *std::exchange(client.commits_since, std::nullopt);
-  history_.offset_commit_failed(committer(event.node), error, since, event.time);
-  if (error == protocol::ErrorCode::kNone) commit_waiter(event.node).stop();
-}
-
-void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,
-                        Client& client) {
-  client.last_poll.clear();
-  client.begun_before_poll = client.begun;
-  if (!result.batches.empty()) client.processes_since = scene.world.now();
-  const history::History::Delivery delivery{*client.reader, node.value(), node.value(),
-                                            history::Deliveries::Identity::kMember};
-  for (const client::PolledBatch& batch : result.batches) {
-    ranges_.clear();
-    history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
-    for (const history::Range& range : ranges_) {
-      history_.delivered(delivery, batch.ref, range, scene.world.now());
-      client.last_poll.emplace_back(batch.ref, range);
-    }
-    // Compaction may have removed the batch's last records.
-    if (ranges_.empty() || ranges_.back().next < batch.next) {
-      history_.nothing_to_read(*client.reader, batch.ref, batch.next);
-    }
-    skip_invisible(scene.state, batch.ref);
-  }
-}
-
-bool ClientFeed::Delivered::add(workload::Uid uid) {
-  const std::size_t application = workload::application_of(uid);
-  if (application >= records.size()) records.resize(application + 1);
-  std::vector<bool>& given = records[application];
-  const std::uint64_t counter = workload::counter_of(uid);
-  if (counter >= given.size()) given.resize(counter + 4096);
-  if (given[counter]) return false;
-  given[counter] = true;
-  return true;
-}
-
-// Each reader's first delivery counts, so that a fast reader does not hide a slow one. A record
-// that is older than its reader, as for an auditor, counts only if nobody has read it before.
-void ClientFeed::measure_end_to_end(const workload::History& own, Client& client, Instant now) {
-  for (; client.polls < own.polls().size(); ++client.polls) {
-    const workload::PollOp& poll = own.polls()[client.polls];
-    history::Latencies& latencies = history_.end_to_end(own.partitions()[poll.partition]);
-    for (std::uint32_t i = 0; i < poll.records; ++i) {
-      const workload::Uid uid = own.uids()[poll.first_uid + i];
-      const std::optional<Instant> since = sent_at(uid);
-      if (!since) continue;
-      Delivered& to_reader = to_reader_[*client.reader];
-      const bool first = to_anybody_.add(uid);
-      if (to_reader.add(uid) && (first || *since >= to_reader.since)) latencies.add(now - *since);
-    }
   }
 }
 

@@ -61,6 +61,7 @@ class ClientFeed {
     std::optional<Instant> commits_since;
     std::optional<Instant> ended;            // its last process
     std::optional<Instant> processes_since;  // the records of its last poll
+    bool polls_late = false;                 // that has taken longer than max.poll.interval.ms
   };
 
   // The records that a reader was given.
@@ -87,6 +88,7 @@ class ClientFeed {
   void measure_end_to_end(const workload::History& own, Client& client, Instant now);
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
+  void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   [[nodiscard]] history::Committer committer(NodeIndex member) const;
   [[nodiscard]] history::Waiter& commit_waiter(NodeIndex member) {

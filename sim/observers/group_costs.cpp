@@ -37,13 +37,13 @@ void add_up(Costs::Group& group, Instant now) {
 void let_go(Costs::Group& group, NodeIndex node, PartitionRef ref, Instant now) {
   if (group.held.erase({node, ref}) == 0) return;
   Costs::Partition& partition = group.partitions.at(ref);
-  if (--partition.owners > 0) return;
+  if (--partition.owners > 0 || !partition.counts) return;
   add_up(group, now);
   ++group.without_owner;
 }
 
 void begin_counting(Costs::Group& group, Costs::Partition& partition, Instant now) {
-  if (std::exchange(partition.counts, true)) return;
+  if (std::exchange(partition.counts, true) || partition.owners > 0) return;
   add_up(group, now);
   ++group.without_owner;
 }
@@ -210,7 +210,9 @@ struct GroupCosts::Folder {
       add_up(of, event.time);
       --of.without_owner;
     }
-    partition.counts = true;
+    // A member keeps its partitions by name when their topic is re-created with fewer.
+    const checkers::PartitionState* known = state.find(n.partition);
+    partition.counts = partition.counts || (known != nullptr && known->exists());
     ++partition.owners;
     if (partition.last && partition.last != event.node) {
       if (Rebalance* one = of.rebalances.that_gave(n.generation)) ++one->moved;

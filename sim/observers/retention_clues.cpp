@@ -11,8 +11,7 @@
 namespace logarium::run {
 namespace {
 
-// Clocks that differ by less explain nothing.
-constexpr std::int64_t kSkewMs = 1000;
+constexpr std::int64_t kSkewMs = kNotableSkew.whole_ms();
 
 std::int64_t deleted_bytes(const world::FileSystem& files) {
   const std::string erased = std::string(log::kEraseSuffix) + '/';
@@ -61,10 +60,38 @@ const checkers::ReplicaState* leading(const Scene& scene, NodeIndex broker, Part
   return state != nullptr && state->leader == id ? state->replica(id) : nullptr;
 }
 
+void on_deleted_by_follower(const Scene& scene, NodeIndex broker,
+                            const note::SegmentDeleted& deleted, RetentionClues& out) {
+  const Duration ahead = clock_lead(scene.world, broker);
+  if (deleted.cause != note::DeleteCause::kTime || ahead <= kNotableSkew) return;
+  const replica::Partition* held = checkers::partition_at(scene.world, deleted.partition, broker);
+  if (held == nullptr) return;
+  const std::int64_t age =
+      scene.world.clock(broker).wall.unix_ms() - deleted.largest_timestamp.unix_ms();
+  const std::int64_t retention = held->topic().log->retention_ms;
+  if (age >= retention && age - ahead.whole_ms() + kSkewMs <= retention / 2)
+    out.of_followers[{deleted.partition, broker}] = {deleted.next, ahead};
+}
+
+// Clients notice a follower's early deletion only if it leads before the others have deleted as
+// much.
+void on_elected(const Scene& scene, NodeIndex broker, PartitionRef ref, RetentionClues& out) {
+  const auto early = out.of_followers.extract({ref, broker});
+  if (!early) return;
+  const checkers::PartitionState& partition = *scene.state.find(ref);
+  const auto has_more = [&](const checkers::ReplicaState& one) {
+    return one.log_start < early.mapped().start;
+  };
+  if (partition.replica(scene.state.node(broker).id)->log_start >= early.mapped().start &&
+      std::ranges::any_of(partition.states, has_more))
+    out.fast_clocks.insert({partition.promise.name, {broker, early.mapped().ahead}});
+}
+
 // Early means that the records stayed for less than half of their time.
 void on_deleted(const Scene& scene, NodeIndex broker, const note::SegmentDeleted& deleted,
                 RetentionClues& out) {
-  if (leading(scene, broker, deleted.partition) == nullptr) return;
+  if (leading(scene, broker, deleted.partition) == nullptr)
+    return on_deleted_by_follower(scene, broker, deleted, out);
   const auto written = out.written.extract({deleted.partition, deleted.next});
   const replica::Partition* held = checkers::partition_at(scene.world, deleted.partition, broker);
   if (!written || held == nullptr || deleted.cause != note::DeleteCause::kTime ||
@@ -75,12 +102,9 @@ void on_deleted(const Scene& scene, NodeIndex broker, const note::SegmentDeleted
   if (scene.world.clock(broker).wall.unix_ms() - deleted.largest_timestamp.unix_ms() <
       held->topic().log->retention_ms)
     return;
-  const auto true_time = [&](Instant at) {
-    return scene.world.options().wall_start + (at - Instant{0});
-  };
-  const Duration ahead = scene.world.clock(broker).wall - true_time(scene.world.now());
-  if (ahead.whole_ms() >
-      true_time(written.mapped()).unix_ms() - deleted.largest_timestamp.unix_ms()) {
+  const WallTime true_time = scene.world.options().wall_start + (written.mapped() - Instant{0});
+  const Duration ahead = clock_lead(scene.world, broker);
+  if (ahead.whole_ms() > true_time.unix_ms() - deleted.largest_timestamp.unix_ms()) {
     out.fast_clocks.insert({held->topic().name, {broker, ahead}});
   } else {
     out.old_timestamps.insert(held->topic().name);
@@ -93,6 +117,8 @@ void RetentionClues::on_event(const Scene& scene, const world::EventView& event)
   for (const Note& note : event.effects->notes) {
     if (const auto* deleted = note.get_if<note::SegmentDeleted>()) {
       on_deleted(scene, event.node, *deleted, *this);
+    } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
+      on_elected(scene, event.node, leads->partition, *this);
     } else if (const auto* rolled = note.get_if<note::SegmentRolled>()) {
       if (const auto* leader = leading(scene, event.node, rolled->partition))
         written[{rolled->partition, rolled->base}] = leader->written;

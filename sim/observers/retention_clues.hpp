@@ -31,6 +31,12 @@ struct RetentionClues {
     Duration ahead;
   };
   std::map<std::string, FastClock> fast_clocks;
+  // Where a follower's log starts after its last such deletion.
+  struct EarlyStart {
+    Offset start;
+    Duration ahead;
+  };
+  std::map<std::pair<PartitionRef, NodeIndex>, EarlyStart> of_followers;
   // Topics whose records expired early because of their own timestamps.
   std::set<std::string> old_timestamps;
   // When a leader last wrote to each closed segment, by the offset that follows it.

@@ -17,4 +17,11 @@ struct Scene {
   bool quorum_lost = false;
 };
 
+// How far the node's wall clock is ahead of true time.
+[[nodiscard]] inline Duration clock_lead(const world::World& world, world::NodeIndex node) {
+  return world.clock(node).wall - (world.options().wall_start + (world.now() - Instant{0}));
+}
+// Clocks that differ by less explain nothing.
+inline constexpr Duration kNotableSkew = seconds(1);
+
 }  // namespace logarium::run
