@@ -13,10 +13,10 @@ TOPICS = ('--topic', 'orders', '--topic', 'invoices')
 COPIED = {'outputs': [{'from': 'orders', 'to': 'invoices'}]}
 
 
-def recreate(lab, topic='orders'):
+def recreate(lab, topic='orders', **settings):
     lab.fault({'delete topic': topic})
     eventually(lambda: not lab.partition(topic), 'the topic is gone')
-    lab.fault({'create topic': {'name': topic}})
+    lab.fault({'create topic': {'name': topic, **settings}})
     lab.leader(topic)
 
 
@@ -99,6 +99,60 @@ def test_consumer_that_stays_has_to_read_the_recreated_topic(case):
         if position:
             reader.fetch(position, bytes_max=1 << 20)
         has(lab.judge()['counts'], skipped=skipped, undelivered=undelivered)
+
+
+@with_each(1, 6)
+def test_fetch_session_keeps_its_position_in_the_recreated_topic(batches):
+    with Lab('--brokers', 1, '--topic', 'orders') as lab:
+        shop, reader = lab.client(), lab.client('reader')
+
+        def fetch(session, epoch, *offsets):
+            asked = [{'FetchOffset': one, 'PartitionMaxBytes': 1 << 20} for one in offsets]
+            return reader.ask(1, 'Fetch', 7, SessionId=session, SessionEpoch=epoch,
+                              Topics=[{'Topic': 'orders', 'Partitions': asked}] if asked else [])
+
+        fill(shop, 4)
+        session = fetch(0, 0, 0)['SessionId']
+        fetch(session, 1, 4)
+        recreate(lab, assignment=[[1]])
+        for first in range(batches):
+            shop.produce(records(6 // batches, first))
+        check(fetch(session, 2)['Responses'][0]['Partitions'][0]['Records'], 'records follow')
+        verdict = lab.judge()
+        has(verdict['counts'], skipped=4, consumed=6)
+        says(verdict['report'], 'position kept from a deleted topic')
+
+
+def test_note_names_the_part_that_repeats():
+    with Lab() as lab:
+        lab.client().produce([('a', 'v', ('id', '42')), ('b', 'v', ('id', '42')), ('a', None)])
+        for unique, note in (('header:id', 'header id "42" is in'), ('value', 'value "v" is in'),
+                             ('key', 'one of them is a tombstone')):
+            says(lab.judge(unique=unique)['report'], note)
+
+
+@with_each((0, ['billing']), (1, []))
+def test_aborted_record_lists_the_groups_that_got_it(case):
+    isolation, groups = case
+    with Lab('--brokers', 1, '--topic', 'orders') as lab:
+        bank, reader = WireProducer(lab.ports[1], 'bank', 'orders'), lab.client('reader')
+        bank.write('value')
+        bank.end(False)
+        eventually(lambda: lab.partition()['high_watermark'] == 2, 'the marker')
+        member = reader.join()
+        topics = [{'Topic': 'orders', 'Partitions': [{'PartitionMaxBytes': 1 << 20}]}]
+        reader.ask(1, 'Fetch', 4, IsolationLevel=isolation, Topics=topics)
+        reader.commit(member, 2)
+        has(lab.records()[0], transaction='aborted', groups=groups)
+
+
+def test_fenced_producer_has_a_note():
+    with Lab('--brokers', 1, '--topic', 'orders') as lab:
+        old = WireProducer(lab.ports[1], 'bank', 'orders')
+        WireProducer(lab.ports[1], 'bank', 'orders')
+        check('has not committed since' not in lab.judge()['report'], 'nothing was refused')
+        old.add_partition(errors={90})
+        says(lab.judge()['report'], 'got PRODUCER_FENCED for bank and has not committed since')
 
 
 def test_consumer_that_has_closed_need_not_read_the_recreated_topic():

@@ -152,6 +152,18 @@ def test_leaders_compress_random_values_again(clients):
     check(result['counts']['consumed'] >= result['counts']['acked'] > 300, result['counts'])
 
 
+def test_buffer_holds_as_many_compressed_records_as_in_the_java_producer():
+    config = {'compression.type': 'lz4', 'buffer.memory': 512 << 10, 'max.block.ms': 1}
+    writer = {'producer': {'topic': 'orders', 'rate': '200/s', 'value size': 1000,
+                           'random bytes': '25%', 'config': config}}
+    changes = {'topics': [{'name': 'orders', 'assignment': [[1]]}], 'clients': [writer],
+               'cluster': {'brokers': 3, 'controllers': 1},
+               'faults': [{'at': '4s', 'for': '15s', 'pause': 'broker(1)'}]}
+    predicted = run(**changes)['counts']['failed']
+    measured = run(*on_kafka(), '--clients', 'java', **changes)['counts']['failed']
+    check(abs(predicted - measured) < 250, f'failed records: {predicted}, {measured}')
+
+
 def test_prediction_beside_measurement():
     table = run('--on', 'simulator,kafka', '--kafka-home', home(), '--seeds', '1..3', '--runs', '1',
                 verb='compare', faults=[{'at': '3s', 'for': '9s', 'crash': 'leader(orders-0)'}])

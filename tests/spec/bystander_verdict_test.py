@@ -188,5 +188,25 @@ class Text(Case):
                          [f'broker-{to} leads t-0' for to in (1, 3, 1)])
 
 
+class FormerMembers(Case):
+    def test_a_rebalance_waits_for_the_pending_id_of_a_refused_member(self):
+        for session in 30, 45:
+            members = member(name='w', count=3, config={'session.timeout.ms': session * 1000})
+            result = run(cluster={'config': {'group.max.size': 2}}, duration='90s',
+                         topics=[{'name': 't', 'partitions': 3}],
+                         clients=[producer(rate='20/s', keys={'uniform': [0, 99]}), members],
+                         faults=[{'at': '20s', 'leave': 'client(w-1)'}])
+            self.wait(result, 'without_reads', session - 22, session - 19, 'group rebalancing',
+                      'session.timeout.ms')
+
+    def test_a_poll_that_never_ends_is_late_from_its_limit_on(self):
+        slow = member(name='w', processing={'per poll': '60s'},
+                      config={'max.poll.interval.ms': 10_000})
+        for crash, late in ('30s', True), ('9s', False):
+            result = run(duration='60s', clients=[producer(), slow, member(name='v', start='20s')],
+                         faults=[{'at': crash, 'crash': 'client(w-1)'}])
+            self.assertEqual('max.poll.interval.ms=10000 in 1 poll' in str(result['remarks']), late)
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -124,5 +124,17 @@ class Bytes(Case):
                          ['100%', None])
 
 
+class Buffers(Case):
+    def test_the_buffer_holds_more_records_the_better_they_compress(self):
+        """A pause of 20 s at 200 records a second; the figures are those of the Java producer."""
+        for codec, share, held in ('none', 25, 348), ('lz4', 50, 548), ('lz4', 25, 1007):
+            config = {'compression.type': codec, 'buffer.memory': 512 << 10, 'max.block.ms': 1}
+            load = {'rate': '200/s', 'value size': 1000, 'random bytes': f'{share}%'}
+            result = run(topics=[{'name': 't', 'assignment': [[1]]}], phases=chaos(35),
+                         clients=[producer(config=config, start='1s', **load)],
+                         faults=[fault(10, 'pause', 'broker(1)', 20)])
+            self.assertAlmostEqual(4000 - result['counts']['failed'], held, delta=100)
+
+
 if __name__ == '__main__':
     unittest.main()

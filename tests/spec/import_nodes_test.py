@@ -105,5 +105,25 @@ class Nodes(unittest.TestCase):
         self.assertEqual((self.folder / 'in.txt').read_text(), CLEAN)
 
 
+class SeveralDescriptions(unittest.TestCase):
+    setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
+    arguments, imported = import_test.Import.arguments, import_test.Import.imported
+
+    def test_a_recreated_topic_has_only_its_own_partitions(self):
+        old = CLEAN.replace('3kQ-x_9TRw2', 'a' * 22)
+        for topic_id, partitions, note in ('b', 1, 'one name'), ('a', 2, 'partition counts'):
+            head = import_test.HEAD.replace('3kQ-x_9TRw2', topic_id * 22)
+            new = head.replace('Count: 2', 'Count: 1') + import_test.FIRST
+            self.assertEqual(len(self.imported(old + new)['topics'][0]['assignment']), partitions)
+            self.assertIn(note, self.notes)
+
+    def test_one_line_with_elr_shows_that_the_cluster_has_them(self):
+        shown = import_test.FIRST.replace('\n', '\tElr: \tLastKnownElr: \n')
+        for lines in shown + import_test.SECOND, import_test.SECOND + shown:
+            self.assertNotIn('elr', self.imported(import_test.HEAD + lines)['cluster'])
+            self.assertIn('are on, though some lines do not show them', self.notes)
+        self.assertIs(self.imported(CLEAN)['cluster']['elr'], False)
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -34,6 +34,19 @@ class FewerPartitions(Case):
                              fault(12, 'create topic', {'name': 't'})], duration='45s')
         self.assertAlmostEqual(result['counts']['partition-seconds without writes'], 123, delta=2)
 
+    def test_a_member_that_keeps_vanished_partitions_by_name_changes_no_figure(self):
+        newer = member(config={'group.protocol': 'consumer'})
+        for before, after in (4, 2), (3, 1):
+            result = run(topics=[{'name': 't', 'partitions': before}], clients=[keyed(), newer],
+                         faults=[fault(21, 'delete topic', 't'),
+                                 fault(22, 'create topic', {'name': 't', 'partitions': after})],
+                         duration='100s')
+            self.assertLess(result['counts']['partition-seconds without owner'], 5 * after + 1)
+            waits = str(result['availability']['without_writes'])
+            self.assertNotIn('unknown', waits)
+            for gone in range(after, before):
+                self.assertNotIn(f"'t-{gone}'", waits)
+
     def test_the_same_number_of_partitions_leaves_no_such_wait(self):
         result = run(topics=[{'name': 't', 'partitions': 3}], clients=[keyed()],
                      faults=recreated('t', 3), duration='60s')

@@ -419,6 +419,45 @@ TEST_CASE("after an unclean election followers cut back to the new leader's end"
   CHECK(c.isr(3) == Nodes{1, 2, 3});
 }
 
+TEST_CASE("a follower that is elected during a truncation leads from its end") {
+  Cluster c;
+  c.create_orders({1, 2, 3});
+  c.produce(1, "a", -1);
+  c.run_ms(600);
+  c.isolate(3);
+  c.set_isr({1, 2});
+  c.produce(1, "bcd", -1);
+  c.run_ms(600);
+  // After a restart it knows its batches only from the disk.
+  c.close(2);
+  c.run_ms(100);
+  c.kill(2);
+  c.restart(2);
+  c.run_ms(600);
+  c.kill(1);
+  c.heal();
+  c.hold_disk(2);
+  c.elect(3, {3});
+  c.run(seconds(3));
+  REQUIRE(c.at(2).log().state() == log::Log::State::kCutting);
+  c.elect(2, {2});
+  c.run_ms(50);
+  CHECK(c.at(2).leader() == nullptr);
+  SECTION("it leads afterwards") {
+    c.hold_disk(2, false);
+    c.run_ms(50);
+    REQUIRE(c.at(2).leader() != nullptr);
+    CHECK(c.noted<note::BecameLeader>(2).back().log_end == Offset(1));
+  }
+  SECTION("unless another leader has been elected") {
+    c.elect(3, {3});
+    c.run_ms(50);
+    c.hold_disk(2, false);
+    c.run_ms(50);
+    CHECK(c.at(2).follower() != nullptr);
+  }
+}
+
 TEST_CASE("the first fetch after new metadata names all partitions that it concerns") {
   constexpr std::int16_t kFetchKey = 1;
   Cluster c;

@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+"""Unclean elections with compaction, slow disks and servers whose files differ. Runs $LOGARIUM."""
+
+import json
+import pathlib
+import subprocess
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import PROGRAM, SCENARIOS, Case, call, producer
+
+UNCLEAN = {'unclean.leader.election.enable': True}
+
+
+class OwnFiles(Case):
+    def test_the_active_controller_decides(self):
+        losses = set()
+        for nodes in [1], [2], [3], [1, 2], [1, 3], [2, 3]:
+            cluster = {'roles': 'combined', 'brokers': 5, 'controllers': 3,
+                       'per broker': [{'broker': one, 'config': UNCLEAN} for one in nodes]}
+            for failover in [], [fault(2, 'restart', 'controller')]:
+                text = call(['run'], {
+                    'duration': '120s', 'cluster': cluster, 'clients': [producer()],
+                    'topics': [{'name': 't', 'assignment': [[4, 5]]}],
+                    'faults': [*failover, fault(10, 'crash', 'broker(5)', 20),
+                               fault(29, 'crash', 'broker(4)', 50)]}).stdout
+                self.assertNotRegex(text, r'\n[RL]\d+  ')
+                self.assertEqual('Explained loss' in text, 'LOST' in text)
+                losses.add('LOST' in text)
+        self.assertEqual(losses, {True, False})
+
+
+def output(*arguments):
+    return subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, check=False).stdout
+
+
+class Compaction(Case):
+    def test_diverged_logs_name_the_replica_that_copied_a_compacted_log(self):
+        self.assertIn('broker-4 copied a compacted log',
+                      output('run', SCENARIOS / 'loss/epoch-lost-to-compaction.json'))
+
+    def test_no_property_is_violated_unless_an_epoch_is_lost_to_compaction(self):
+        path = pathlib.Path(__file__).with_name('unclean_compaction.json')
+        swept = json.loads(output('sweep', path, '--seeds', '1..120', '--jobs', '1', '--json'))
+        self.assertGreater(len(swept['failures']), 100)
+        for failure in swept['failures']:
+            if failure['property']:
+                self.assertEqual(failure['property'], 'R7', failure)
+                self.assertIn('copied a compacted log',
+                              output('run', path, '--seed', str(failure['seed'])))
+
+
+if __name__ == '__main__':
+    unittest.main()
