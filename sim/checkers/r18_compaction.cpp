@@ -450,10 +450,12 @@ class Compaction final : public CheckerOf<Compaction> {
   }
   // A replica may have removed a key's older values in favour of a record that was lost later, or
   // whose commit marker was.
-  Values without_lost(Values values, const ClusterState& state, const PartitionState& partition) const {
+  Values without_lost(Values values, const ClusterState& state,
+                      const PartitionState& partition) const {
     const auto is_lost = [&](Offset offset) {
       return partition.rewritten(offset) ||
-             (!partition.cuts.empty() && state.transactions().outcome_at(partition, offset) == note::TransactionOutcome::kAborted);
+             (!partition.cuts.empty() && state.transactions().outcome_at(partition, offset) ==
+                                             note::TransactionOutcome::kAborted);
     };
     if (const auto met = versions_.find(partition.ref); met != versions_.end()) {
       for (const Version& one : met->second.all) {
@@ -484,7 +486,8 @@ class Compaction final : public CheckerOf<Compaction> {
       const bool missed =
           without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);
       if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
-      const bool lost = without_lost(own, state, partition) == without_lost(of_leader, state, partition);
+      const bool lost =
+          without_lost(own, state, partition) == without_lost(of_leader, state, partition);
       if (lost && findings.excuse(kCompaction, Excuse::kLostRecords, scope)) continue;
       const std::uint64_t key = first_difference(of_leader, own);
       report(findings, moment_of(moment, replica.node),
