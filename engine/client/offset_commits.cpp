@@ -118,7 +118,7 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   first.sent = false;
   ErrorCode error = ErrorCode::kNetworkException;
   if (reply.outcome == rpc::Outcome::kAnswered) {
-    error = read(c, protocol::as<OffsetCommitResponse>(reply.body));
+    error = read(c, member, protocol::as<OffsetCommitResponse>(reply.body));
   }
   last_error_ = error;
   if (error == ErrorCode::kNone) {
@@ -145,7 +145,8 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   first.retry_at = c.now() + backoff_.pause(c.step().random(), ++first.failures);
 }
 
-ErrorCode OffsetCommits::read(Context& c, const OffsetCommitResponse& response) {
+ErrorCode OffsetCommits::read(Context& c, const Member& member,
+                              const OffsetCommitResponse& response) {
   auto& offsets = waiting_.front().what.offsets;
   ErrorCode error = ErrorCode::kNone;
   for (const auto& topic : response.topics) {
@@ -158,9 +159,14 @@ ErrorCode OffsetCommits::read(Context& c, const OffsetCommitResponse& response) 
       const auto at = std::find_if(offsets.begin(), offsets.end(), is_it);
       if (partition.error_code == ErrorCode::kUnknownTopicId && at != offsets.end()) {
         const TopicInfo* known = c.metadata.find(at->partition.topic);
-        const bool gone = known == nullptr || known->id != at->topic ||
-                          known->error == ErrorCode::kUnknownTopicOrPartition;
-        if (gone) {
+        const bool deleted =
+            known != nullptr && known->error == ErrorCode::kUnknownTopicOrPartition;
+        // Java's classic consumer commits by name, so it fails until a topic has that name again.
+        if (deleted && member.waits_for_deleted_partitions()) {
+          if (error == ErrorCode::kNone) error = ErrorCode::kUnknownTopicOrPartition;
+          continue;
+        }
+        if (deleted || known == nullptr || known->id != at->topic) {
           offsets.erase(at);
           continue;
         }

@@ -64,7 +64,7 @@ class OffsetCommits {
   void send(Context& c, CoordinatorLink& link, const Member& member);
   // The error of the first part that has one. Offsets of topics that are gone are left out: nobody
   // will ask for them.
-  ErrorCode read(Context& c, const protocol::OffsetCommitResponse& response);
+  ErrorCode read(Context& c, const Member& member, const protocol::OffsetCommitResponse& response);
 
   Rules rules_;
   Duration request_timeout_;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/protocol/codec.hpp"
+
 namespace logarium::client {
 namespace {
 
@@ -357,7 +359,9 @@ OutBatch* Producer::batch_with_room(Context& c, std::uint32_t slot,
   const std::int64_t expected = last.estimate.of(with);
   const std::int64_t saved =
       with - static_cast<std::int64_t>(last.builder.size_bytes()) - (expected - last.size_bytes());
-  if (weighed(expected) + saved <= config_.batch_size) return &last;
+  const bool unpacks = codec_ == protocol::Codec::kNone ||
+                       std::cmp_less_equal(with, protocol::kDecompressedBytesMax);
+  if (unpacks && weighed(expected) + saved <= config_.batch_size) return &last;
   last.full = true;
   list(c, slot);
   return nullptr;

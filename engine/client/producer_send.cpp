@@ -272,8 +272,9 @@ void Producer::build(const PartitionQueue& queue, OutBatch& batch, ProducerIdent
   batch.built = batch.builder.build(identity.id, identity.epoch, sequence);
   spare_ = std::exchange(batch.builder, {});
   if (codec_ == protocol::Codec::kNone) return;
-  topics_[topic_index(queue.topic)].compression.observe(plain, batch.size_bytes(),
-                                                        config_.record_weight);
+  // With several sampled records it has lingered or filled up, as one batch of the exact run does.
+  const std::int64_t batches = batch.records() == 1 ? config_.record_weight : 1;
+  topics_[topic_index(queue.topic)].compression.observe(plain, batch.size_bytes(), batches);
 }
 
 void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batches) {

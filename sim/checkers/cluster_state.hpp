@@ -497,6 +497,8 @@ class ClusterState {
   }
   [[nodiscard]] const RemovedState& removed() const { return removed_; }
   [[nodiscard]] RemovedState& removed() { return removed_; }
+  // After apply(). A commit is lost if it did not reach the replica that leads now.
+  void follow_load(const world::World& world, NodeIndex node, PartitionRef home);
   void mention_group(const std::string& id) { groups_.mention(id); }
   void introduce_member(NodeIndex node, const std::string& group, const std::string& instance,
                         bool newer) {

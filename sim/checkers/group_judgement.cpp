@@ -12,13 +12,19 @@
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
+namespace {
+
+std::int32_t partitions_of(const ClusterState& state, Uuid topic) {
+  return static_cast<std::int32_t>(std::ranges::count_if(
+      state.partitions(), [topic](const PartitionState& one) { return one.ref.topic == topic; }));
+}
+
+}  // namespace
 
 const PartitionState* home_of(const ClusterState& state, const GroupState& group) {
   const std::optional<Uuid>& topic = state.groups().offsets_topic();
   if (!topic || (group.name.empty() && group.ref != group_ref(""))) return nullptr;
-  const auto partitions = static_cast<std::int32_t>(
-      std::count_if(state.partitions().begin(), state.partitions().end(),
-                    [&topic](const PartitionState& one) { return one.ref.topic == *topic; }));
+  const std::int32_t partitions = partitions_of(state, *topic);
   if (partitions == 0) return nullptr;
   return state.find({*topic, group::partition_for(group.name, partitions)});
 }
@@ -107,6 +113,33 @@ std::optional<AssignmentDelay> assignment_delay(const world::World& world,
   const auto ahead = std::min<std::int64_t>(
       found->target_timestamp() - world.clock(*coordinator).wall.unix_ms(), INT32_MAX);
   return AssignmentDelay{milliseconds(interval), milliseconds(ahead) + milliseconds(interval)};
+}
+
+void ClusterState::follow_load(const world::World& world, NodeIndex node, PartitionRef home) {
+  const server::ServerNode* server = server_at(world, node);
+  const group::Coordinator* coordinator = server == nullptr ? nullptr : server->groups();
+  if (coordinator == nullptr || !coordinator->shards().contains(home.partition) ||
+      groups_.all().empty())
+    return;
+  const group::OffsetTable& table = coordinator->shards().at(home.partition).offsets();
+  const std::int32_t homes = partitions_of(*this, home.topic);
+  for (const GroupState& group : groups_.all()) {
+    if (group.name.empty() || group::partition_for(group.name, homes) != home.partition ||
+        has_successor(*this, group, node))
+      continue;
+    const group::OffsetTable::Offsets* offsets = table.of(group.name);
+    for (const GroupPartition& one : group.partitions) {
+      const PartitionState* records = find(one.ref);
+      if (!one.last_written || records == nullptr) continue;
+      const TopicPartition name{records->promise.name, one.ref.partition};
+      const auto entry = offsets != nullptr && offsets->contains(name)
+                             ? offsets->at(name)
+                             : group::OffsetTable::Entry{};
+      // A transaction's marker may be loaded, and not committed yet.
+      if (entry.pending > 0) continue;
+      groups_.set_loaded(group.ref, one.ref, Offset(entry.latest ? entry.latest->offset : -1));
+    }
+  }
 }
 
 std::vector<Coordinated> coordinated(const ClusterState& state, const world::World& world) {

@@ -203,6 +203,7 @@ void GroupStates::apply(const At& at, const note::OffsetCommitted& n) {
   const WallTime stamp{at.clocks.wall.ns - (n.generation.value() < 0 ? kTransactionMax.ns : 0)};
   one.stamp = std::min(one.stamp.value_or(stamp), stamp);
   one.last_written = Commit{n.offset, n.generation, at.node, at.event, stamp};
+  one.loaded.reset();
   if (one.written.size() == kWrittenMax) one.written.erase(one.written.begin());
   one.written.push_back(*one.last_written);
 }

@@ -66,11 +66,18 @@ struct GroupPartition {
   std::vector<Commit> written;
   // The last that a coordinator wrote, acknowledged or not; none after its removal.
   std::optional<Commit> last_written;
+  // What a later coordinator has loaded, or -1 for none. Checkers do not trust it.
+  std::optional<Offset> loaded;
   bool deleted = false;  // the last removal was by request, not by expiry
   // The offset that is stored has no earlier commit timestamp.
   std::optional<WallTime> stamp;
   std::vector<Cause> changes;  // of its owners; the last few
 
+  // The offset from which the group would go on.
+  [[nodiscard]] std::optional<Offset> committed() const {
+    const Offset offset = !last_written ? Offset(-1) : loaded.value_or(last_written->offset);
+    return offset < Offset(0) ? std::nullopt : std::optional(offset);
+  }
   [[nodiscard]] const Owner* owner(NodeIndex node) const;
   void describe(StateVisitor& v) const;
 };
@@ -142,6 +149,9 @@ class GroupStates {
   // By a deposed coordinator, whose log may still win.
   void may_be_forgotten(const At& at, const note::OffsetForgotten& n);
   void may_be_deleted(GroupRef ref);
+  void set_loaded(GroupRef group, PartitionRef ref, Offset offset) {
+    partition(group, ref).loaded = offset;
+  }
   void process_ended(NodeIndex node);
   // What a member is configured as, which notes do not tell. `instance`: empty unless it is static.
   // `newer`: it speaks the protocol of KIP-848.

@@ -308,6 +308,8 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
       review_.run(checkers_, state_, world, at);
     state_.apply(at, note);
     if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
+    if (const auto* loaded = note.get_if<note::GroupCoordinatorLoaded>())
+      state_.follow_load(world, event.node, loaded->partition);
     state_.follow_transactions(world, at, note);
     state_.follow_producers(world, at, note);
     if (RemovedState::kInterests.has(note.index()))

@@ -19,6 +19,7 @@
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/scenario_file.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -339,11 +340,13 @@ void note_unclean_elections(Drill& drill) {
   };
   // Elections follow the file of the active controller, which may be a broker.
   const scenario::Cluster& cluster = drill.steady.cluster;
-  const bool brokers_elect =
-      cluster.has_zookeeper() || cluster.roles != scenario::RolesKind::kSeparate;
-  const bool by_default = allows(cluster.config) ||
-                          (brokers_elect && std::ranges::any_of(cluster.per_broker, allows,
-                                                                &scenario::BrokerOverride::config));
+  const auto elects_uncleanly = [&](const scenario::BrokerOverride& one) {
+    return allows(one.config) &&
+           (cluster.has_zookeeper() ||
+            std::ranges::count(scenario::controller_ids(cluster), one.broker) > 0);
+  };
+  const bool by_default =
+      allows(cluster.config) || std::ranges::any_of(cluster.per_broker, elects_uncleanly);
   std::vector<std::string> topics;
   for (const scenario::Topic& topic : drill.steady.topics) {
     if ((topic.config.contains(name) ? allows(topic.config) : by_default) && !topic.implied &&

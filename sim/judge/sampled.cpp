@@ -267,6 +267,15 @@ std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& mo
   return had("throttled responses") ? "a client was throttled" : "";
 }
 
+std::string_view tight_setting_of(const Outcome& outcome, const scenario::Model& model) {
+  Duration longest;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged)
+    longest = std::max(longest, wait.total);
+  return scenario::may_fill_compressed_buffer(model, longest)
+             ? "compressed batches may have filled buffer.memory"
+             : scenario::tight_setting(model);
+}
+
 }  // namespace
 
 std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario::Model& model) {
@@ -285,7 +294,7 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
                     in_seconds(more, 1)));
   }
   std::string_view limit = bottleneck_of(outcome, model);
-  if (limit.empty()) limit = scenario::tight_setting(model);
+  if (limit.empty()) limit = tight_setting_of(outcome, model);
   if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
   if (longest_record(model) > kLongRecord && !outcome.groups.empty()) {
     out.push_back(
@@ -368,7 +377,7 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
              (count.has(Count::kOfWaits) ||
               (count.has(Count::kOfRecords | Count::kOfRequests) && !happened))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", bottleneck);
-  } else if (const std::string_view tight = scenario::tight_setting(model);
+  } else if (const std::string_view tight = tight_setting_of(outcome, model);
              !tight.empty() && count.has(Count::kOfWaits | Count::kOfRecords) &&
              !(happened && (bound == Bound::kAtLeast || count.name == "lost"))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", tight);

@@ -108,11 +108,11 @@ Json offsets_json(const run::Run& run, const checkers::GroupState& group) {
   for (const checkers::GroupPartition& one : group.partitions) {
     const std::string* topic = run.driver().watch().name_of(one.ref.topic);
     const checkers::PartitionState* partition = run.suite().state().find(one.ref);
-    if (topic == nullptr || partition == nullptr || !one.last_written) continue;
-    const Offset committed = one.last_written->offset;
+    const std::optional<Offset> committed = one.committed();
+    if (topic == nullptr || partition == nullptr || !committed) continue;
     list.push_back({{"topic", *topic},
                     {"partition", one.ref.partition.value()},
-                    {"committed", committed.value()},
+                    {"committed", committed->value()},
                     {"lag", run::lag_in(run.suite().state(), one)}});
   }
   return list;

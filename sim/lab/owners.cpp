@@ -11,6 +11,8 @@
 namespace logarium::lab {
 
 void Owners::answered(const Client& client, const Message& request, const Message& response) {
+  const std::size_t partitions = run_.history().partitions().size();
+  if (std::exchange(partitions_seen_, partitions) != partitions) follow_recreations();
   if (protocol::is<protocol::SyncGroupRequest>(request)) {
     hear_sync(client.node, request, response);
   } else if (protocol::is<protocol::ConsumerGroupHeartbeatRequest>(request)) {
@@ -23,12 +25,30 @@ void Owners::answered(const Client& client, const Message& request, const Messag
   }
 }
 
+// A classic member keeps its partitions by name until the next rebalance.
+void Owners::follow_recreations() {
+  const scenario::Watch& watch = run_.driver().watch();
+  for (const auto& [key, member] : members_) {
+    if (!member.classic) continue;
+    std::set<PartitionRef> present;
+    for (const PartitionRef one : member.partitions) {
+      const std::string* name = watch.name_of(one.topic);
+      const std::optional<Uuid> id = name == nullptr ? std::nullopt : watch.topic_id(*name);
+      const PartitionRef next{id.value_or(one.topic), one.partition};
+      const bool moves = watch.partitions().contains(next) && !owners_.contains({key.first, next});
+      present.insert(moves ? next : one);
+    }
+    assign(key, present);
+  }
+}
+
 void Owners::hear_sync(NodeIndex node, const Message& request, const Message& response) {
   const auto& asked = protocol::as<protocol::SyncGroupRequest>(request);
   const auto& told = protocol::as<protocol::SyncGroupResponse>(response);
   if (told.error_code != protocol::ErrorCode::kNone) return;
   const Key key{group_ref(asked.group_id), member_ref(asked.member_id)};
   join(key, node, Generation(asked.generation_id));
+  members_.at(key).classic = true;
   std::set<PartitionRef> partitions;
   // Groups of other protocols, such as Connect's, share out something else.
   if (const auto assignment = protocol::decode_assignment(told.assignment)) {

@@ -27,8 +27,10 @@ class Owners {
     NodeIndex node;
     Generation generation{-1};
     std::set<PartitionRef> partitions;
+    bool classic = false;
   };
 
+  void follow_recreations();
   void hear_sync(NodeIndex node, const Message& request, const Message& response);
   void hear_heartbeat(NodeIndex node, const Message& request, const Message& response);
   void join(Key key, NodeIndex node, Generation generation);
@@ -40,6 +42,7 @@ class Owners {
   run::Run& run_;
   std::map<Key, Member> members_;
   std::map<std::pair<GroupRef, PartitionRef>, MemberRef> owners_;
+  std::size_t partitions_seen_ = 0;  // deleted ones, too
 };
 
 }  // namespace logarium::lab

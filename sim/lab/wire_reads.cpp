@@ -388,11 +388,12 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
   // Validation may have moved a position that was kept to the end of the new log.
-  if (const auto former = history().partitions().at(ref).predecessor) {
-    const history::Reading* old = history().reading(reader, *former);
-    const history::Reading* now = history().reading(reader, ref);
-    if (old != nullptr && old->awaits_successor && !hint.committed &&
-        to <= std::max(old->reached, old->next) && (now == nullptr || now->consumed.empty()))
+  const history::Reading* later = history().reading(reader, ref);
+  for (auto former = history().partitions().at(ref).predecessor;
+       former && !hint.committed && (later == nullptr || later->consumed.empty());
+       former = history().partitions().at(*former).predecessor) {
+    later = history().reading(reader, *former);
+    if (later != nullptr && later->awaits_successor && to <= std::max(later->reached, later->next))
       return Skip::kRecreated;
   }
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;

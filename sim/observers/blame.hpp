@@ -290,6 +290,8 @@ class Blame {
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
   [[nodiscard]] std::optional<Cause> failing_markers(const std::string& transactional_id,
                                                      const PartitionState* only = nullptr) const;
+  [[nodiscard]] std::optional<Cause> failing_markers_of(ProducerId producer,
+                                                        const PartitionState& partition) const;
   [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
   [[nodiscard]] std::vector<const PartitionState*> partitions_of_transaction(

@@ -463,14 +463,14 @@ Cause Blame::of_transaction(NodeIndex producer) const {
       return {Why::kFenced};
     return cause.why == Why::kRefused ? cause : refusal;
   }
-  if (clues_.aborted_early.contains(aborted->first))
-    return {.why = Why::kTransactionTimeout,
-            .detail = "its clock is ahead, so the timeout came early"};
+  const Duration took =
+      made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
   const client::ClientNode* node = library(producer);
   if (node == nullptr) return {Why::kTransactionTimeout};
   const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
-  const Duration took =
-      made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
+  if (clues_.aborted_early.contains(aborted->first) && took < milliseconds(timeout))
+    return {.why = Why::kTransactionTimeout,
+            .detail = "its clock has gained since the transaction began"};
   // In whole seconds, so that the advice stays the same from one transaction to the next.
   const std::int64_t longer = std::min(
       std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
@@ -480,6 +480,21 @@ Cause Blame::of_transaction(NodeIndex producer) const {
           {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
 }
 
+// A real producer's transactional id is known from its requests.
+std::optional<Cause> Blame::failing_markers_of(ProducerId producer,
+                                               const PartitionState& partition) const {
+  for (const auto& [who, waiter] : history_.commit_waiters()) {
+    if (who.kind != history::Committer::Kind::kTransactions) continue;
+    const PartitionState* state = home(txn::kStateTopic, who.key);
+    const txn::Shard* shard =
+        shard_at(scene_.world, state ? leader_of(*state) : std::nullopt, state);
+    const txn::Shard::Entry* entry = shard == nullptr ? nullptr : shard->find(who.key);
+    if (entry != nullptr && entry->stored && entry->stored->producer.id == producer)
+      return failing_markers(who.key, &partition);
+  }
+  return std::nullopt;
+}
+
 // The oldest open transaction of the partition ends with its timeout if its producer is gone or cut
 // off.
 Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
@@ -487,22 +502,10 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const auto oldest =
       std::min_element(ledger.open.begin(), ledger.open.end(),
                        [](const auto& a, const auto& b) { return a.second < b.second; });
-  const auto known =
-      oldest == ledger.open.end() ? clues_.producers.end() : clues_.producers.find(oldest->first);
-  if (known == clues_.producers.end()) {
-    // A real producer's transactional id is known from its requests.
-    for (const auto& [who, waiter] : history_.commit_waiters()) {
-      if (who.kind != history::Committer::Kind::kTransactions || oldest == ledger.open.end())
-        continue;
-      const PartitionState* state = home(txn::kStateTopic, who.key);
-      const txn::Shard* shard =
-          shard_at(scene_.world, state ? leader_of(*state) : std::nullopt, state);
-      const txn::Shard::Entry* entry = shard == nullptr ? nullptr : shard->find(who.key);
-      if (entry != nullptr && entry->stored && entry->stored->producer.id == oldest->first)
-        return failing_markers(who.key, &partition).value_or(Cause{why});
-    }
-    return {why};
-  }
+  if (oldest == ledger.open.end()) return {why};
+  const auto known = clues_.producers.find(oldest->first);
+  if (known == clues_.producers.end())
+    return failing_markers_of(oldest->first, partition).value_or(Cause{why});
   const Clues::Producer& producer = known->second;
   Cause cause{why, producer.node};
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;
@@ -533,7 +536,7 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
     const Duration overdue = scene_.world.now() - due->second.at;
     const Duration behind = from ? due->second.lead - clock_lead(scene_.world, *from) : Duration{};
     if (behind > kNotableSkew && overdue.ns >= 0 && overdue < behind) {
-      cause.detail = "its timeout is late, because the coordinator's clock is behind";
+      cause.detail = "its timeout is late, because the coordinator's clock has gone back";
       if (!has_root) return cause;
     }
     // A producer that runs may still end the transaction itself.

@@ -27,7 +27,16 @@ std::optional<NodeIndex> classic_leader(const Scene& scene, const std::string& g
 }
 
 // Whether the group's last rebalance began without members, and has not been restarted since.
-bool began_empty(const GroupCosts& costs, GroupRef ref) {
+// A coordinator that has lost records may have loaded a former member, which does not join.
+bool began_empty(const Scene& scene, const checkers::GroupState& state) {
+  for (const checkers::Coordinated& one : checkers::coordinated(scene.state, scene.world)) {
+    const auto found = one.shard.groups().find(state.name);
+    if (found != one.shard.groups().end() && found->second.members().pending_empty() &&
+        !found->second.members().all_joined())
+      return false;
+  }
+  const GroupCosts& costs = scene.groups;
+  const GroupRef ref = state.ref;
   const auto group = costs.groups().find(ref);
   if (group == costs.groups().end()) return false;
   const std::vector<Rebalance>& all = group->second.rebalances.all();
@@ -220,7 +229,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;
   if (initial && is_first_attempt(scene_.groups, group->ref)) return {Why::kFirstRebalance};
-  if (initial || (prepares && began_empty(scene_.groups, group->ref))) {
+  if (initial || (prepares && began_empty(scene_, *group))) {
     return {Why::kInitialDelay,
             {},
             {"group.initial.rebalance.delay.ms", Advice::Scope::kBroker,

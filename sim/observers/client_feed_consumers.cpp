@@ -55,6 +55,11 @@ void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
   follow_poll(scene, node, client);
   history_.reader(*client.reader).late_polls.lately = client.polls_late;
   client.processes_since.reset();
+  // It has lost its membership, so its client drops the auto commit of those records.
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
+  if (client.polls_late && std::get<ConsumerConfig>(library->setup()->config).enable_auto_commit)
+    history_.offset_commit_failed(committer(node), protocol::ErrorCode::kUnknownMemberId,
+                                  scene.world.now(), scene.world.now());
 }
 
 // A poll counts as late from its limit on, because it may never end.

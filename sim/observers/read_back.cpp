@@ -30,7 +30,7 @@ std::int64_t lag_from(const checkers::ClusterState& state, PartitionRef ref, Off
 
 Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPartition& one,
                       const GroupCosts* costs) {
-  if (one.last_written) return one.last_written->offset;
+  if (const std::optional<Offset> committed = one.committed()) return *committed;
   if (group.state != note::GroupState::kDead || costs == nullptr ||
       !costs->groups().contains(group.ref))
     return Offset(0);
@@ -112,8 +112,7 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
 
 std::int64_t lag_in(const checkers::ClusterState& state,
                     const checkers::GroupPartition& committed) {
-  return lag_from(state, committed.ref,
-                  committed.last_written ? committed.last_written->offset : Offset(0));
+  return lag_from(state, committed.ref, committed.committed().value_or(Offset(0)));
 }
 
 std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,

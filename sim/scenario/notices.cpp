@@ -18,6 +18,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/clock.hpp"
 #include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
@@ -304,6 +305,21 @@ void add_slowed_members(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+void add_clock_jumps(const Model& model, std::vector<std::string>& out) {
+  constexpr Duration kNotable = seconds(10);
+  const auto is_far = [&](const auto* jump) {
+    return jump != nullptr && std::max(jump->by.greatest(), -jump->by.least()) >= kNotable.ns;
+  };
+  if (std::ranges::any_of(model.faults, [&](const Fault& fault) {
+        return is_far(fault.action.as<faults::ClockStep>()) ||
+               is_far(fault.action.as<faults::ClockOffset>());
+      })) {
+    out.emplace_back(
+        "in Kafka a jump of the wall clock also moves replica.lag.time.max.ms and the Java "
+        "client's timeouts; here they follow the monotonic clock");
+  }
+}
+
 void add_compressed_values(const Model& model, std::vector<std::string>& out) {
   for (const Client& client : model.clients) {
     const bool produces = client.kind == ClientKind::kProducer;
@@ -534,6 +550,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_defaults_of_topics(model, out);
   add_defaults_of_created_topics(model, out);
   add_slowed_members(model, out);
+  add_clock_jumps(model, out);
   add_compressed_values(model, out);
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);

@@ -345,6 +345,22 @@ bool has_small_buffer(const Model& model) {
   });
 }
 
+// The estimate of the compression ratio follows the batches, and a sample has other ones.
+bool may_fill_compressed_buffer(const Model& model, Duration wait) {
+  return std::ranges::any_of(model.clients, [&](const Client& client) {
+    const auto codec = client.config.find("compression.type");
+    if (client.kind != ClientKind::kProducer || codec == client.config.end() ||
+        codec->second.text == "none")
+      return false;
+    const double bytes = static_cast<double>(client.rate.value()) / 3600 /
+                         static_cast<double>(client.count.least()) *
+                         static_cast<double>(wait.whole_ms()) / 1000 *
+                         static_cast<double>(client.value_size.greatest() + kBatchOverhead);
+    return bytes > static_cast<double>(
+                       values_of(client.config, ConfigKind::kProducer, "buffer.memory").front());
+  });
+}
+
 bool has_acks_one(const Client& client) { return config_number(client.config, "acks", -1) == 1; }
 
 std::string_view tight_setting(const Model& model) {

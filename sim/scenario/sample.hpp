@@ -46,6 +46,8 @@ struct SampleLimit {
 [[nodiscard]] world::DiskOptions::WriteWeight write_weight(const Model& model);
 // Whether batches that wait may fill buffer.memory long before their bytes do.
 [[nodiscard]] bool has_small_buffer(const Model& model);
+// Whether such a wait would fill the buffer of a producer with a codec if nothing compressed.
+[[nodiscard]] bool may_fill_compressed_buffer(const Model& model, Duration wait);
 inline constexpr std::string_view kFullBuffer = "a producer's buffer may have filled";
 // Such a producer may lose a few records at a change of leader, which a sample rarely has.
 [[nodiscard]] bool has_acks_one(const Client& client);

@@ -123,6 +123,22 @@ def test_fetch_session_keeps_its_position_in_the_recreated_topic(batches):
         says(verdict['report'], 'position kept from a deleted topic')
 
 
+def test_member_owns_its_partition_in_the_recreated_topic():
+    def unowned():
+        return lab.judge()['counts']['time without owner']
+
+    with Lab() as lab:
+        reader = lab.client('reader')
+        topics = b'\0\0\0\0\0\1\0\6orders'
+        reader.join(subscription=topics + b'\xff' * 4,
+                    assignment=topics + b'\0\0\0\1\0\0\0\0' + b'\xff' * 4)
+        recreate(lab)
+        reader.fetch(0)
+        before = unowned()
+        time.sleep(0.3)
+        same(unowned(), before)
+
+
 def test_note_names_the_part_that_repeats():
     with Lab() as lab:
         lab.client().produce([('a', 'v', ('id', '42')), ('b', 'v', ('id', '42')), ('a', None)])

@@ -201,7 +201,7 @@ class Hand:
             return not wire.errors_in(told) & RETRIABLE and told
         return eventually(final, f'an answer to {api}')
 
-    def join(self, group='billing', subscription=b''):
+    def join(self, group='billing', subscription=b'', assignment=b''):
         """As the group's only member; returns what names it in requests."""
         told = self.ask_coordinator(
             group, 'JoinGroup', 3, SessionTimeoutMs=600_000, RebalanceTimeoutMs=600_000,
@@ -209,7 +209,8 @@ class Hand:
             Protocols=[{'Name': 'alone', 'Metadata': subscription}])
         member = {'MemberId': told['MemberId'], 'GenerationId': told['GenerationId'],
                   'GenerationIdOrMemberEpoch': told['GenerationId']}
-        synced = self.ask_coordinator(group, 'SyncGroup', 2, Assignments=[member], **member)
+        synced = self.ask_coordinator(group, 'SyncGroup', 2, **member,
+                                      Assignments=[{**member, 'Assignment': assignment}])
         same(synced['ErrorCode'], NONE)
         return member
 

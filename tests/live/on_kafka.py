@@ -164,6 +164,19 @@ def test_buffer_holds_as_many_compressed_records_as_in_the_java_producer():
     check(abs(predicted - measured) < 250, f'failed records: {predicted}, {measured}')
 
 
+def test_deleted_topic_stalls_a_classic_group_as_long_as_with_java_consumers():
+    members = {'consumer': {'group': 'billing', 'topics': ['orders', 'old'], 'count': 2,
+                            'config': {'max.poll.interval.ms': 10_000}}}
+    topics = [{'name': name, 'partitions': 2} for name in ('orders', 'old')]
+    writer = {'producer': {'topic': 'orders', 'rate': '20/s', 'keys': {'uniform': [0, 99]}}}
+    changes = {'topics': topics, 'clients': [writer, members],
+               'faults': [{'at': '12s', 'delete topic': 'old'}],
+               'phases': [{'chaos': '45s'}, {'heal': 'all'}, {'quiesce': '150s'}]}
+    for options in (), (*on_kafka(), '--clients', 'java'):
+        stalled = run(*options, **changes)['counts']['seconds without reads']
+        check(15 <= stalled <= 30, f'{options}: {stalled} s')
+
+
 def test_prediction_beside_measurement():
     table = run('--on', 'simulator,kafka', '--kafka-home', home(), '--seeds', '1..3', '--runs', '1',
                 verb='compare', faults=[{'at': '3s', 'for': '9s', 'crash': 'leader(orders-0)'}])

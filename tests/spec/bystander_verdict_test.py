@@ -207,6 +207,15 @@ class FormerMembers(Case):
                          faults=[{'at': crash, 'crash': 'client(w-1)'}])
             self.assertEqual('max.poll.interval.ms=10000 in 1 poll' in str(result['remarks']), late)
 
+    def test_late_polls_keep_auto_commits_from_succeeding(self):
+        for per_poll, stalls in ('20s', True), ('6s', False):
+            slow = member(name='slow', start='10s', static=True, processing={'per poll': per_poll},
+                          config={'max.poll.interval.ms': 8000})
+            writer = producer(rate='20/s', config={'logarium.partitioner': 'round-robin'})
+            result = run(topics=[{'name': 't', 'partitions': 2}], duration='60s',
+                         clients=[writer, member(), slow])
+            self.assertEqual(result['counts']['seconds without offset commits'] > 100, stalls)
+
 
 if __name__ == '__main__':
     unittest.main()

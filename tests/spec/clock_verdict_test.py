@@ -27,7 +27,7 @@ class Transactions(Case):
         for seconds in 25, 60:
             back = fault(11, 'clock offset', {'target': 'brokers', 'by': f'-{seconds}s'})
             first = self.abandoned(back)[0]
-            self.assertIn("the coordinator's clock is behind", first['text'])
+            self.assertIn("the coordinator's clock has gone back", first['text'])
             self.assertAlmostEqual(first['lasted_s'], seconds, delta=0.5)
             self.assertFalse(first.get('setting'))
 
@@ -39,11 +39,19 @@ class Transactions(Case):
 
     def test_a_clock_that_jumps_ahead_is_named_only_if_the_timeout_was_not_over(self):
         step = fault(8, 'clock step', {'target': 'brokers', 'by': '2m'})
-        for timeout_ms, faults in (60_000, [step]), (3000, []):
+        for timeout_ms, faults in (60_000, [step]), (3000, []), (9000, [step]):
             result = run(duration='70s', clients=[transfers('15s', timeout_ms)], faults=faults)
             found = str(causes(result, 'without_commits'))
             self.assertIn('transaction timed out', found)
-            self.assertEqual('its clock is ahead' in found, bool(faults))
+            self.assertEqual('its clock has gained' in found, timeout_ms > 15_000)
+
+
+class Timeouts(Case):
+    def test_a_long_jump_has_a_note_on_the_timeouts_that_it_moves_in_kafka(self):
+        for by, noted in ('-1h', True), ('10s', True), ('2s', False):
+            step = fault(5, 'clock step', {'target': 'broker(1)', 'by': by})
+            result = run(duration='20s', clients=[producer()], faults=[step])
+            self.assertEqual('replica.lag.time.max.ms' in str(result['remarks']), noted)
 
 
 class Retention(Case):

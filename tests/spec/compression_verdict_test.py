@@ -135,6 +135,16 @@ class Buffers(Case):
                          faults=[fault(10, 'pause', 'broker(1)', 20)])
             self.assertAlmostEqual(4000 - result['counts']['failed'], held, delta=100)
 
+    def test_a_sample_does_not_decide_whether_compressed_batches_fit(self):
+        for buffer, verdict in (2 << 20, 'inconclusive'), (64 << 20, 'pass'):
+            config = {'compression.type': 'lz4', 'buffer.memory': buffer, 'max.block.ms': 1}
+            load = {'rate': '2000/s', 'value size': 1000, 'random bytes': '5%'}
+            result = run('--sample', '10', topics=[{'name': 't', 'assignment': [[1]]}],
+                         phases=chaos(20), clients=[producer(config=config, start='1s', **load)],
+                         faults=[fault(10, 'pause', 'broker(1)', 5)],
+                         expect={'at most': {'failed': 1000}})
+            self.assertEqual(result['verdict'], verdict)
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -41,10 +41,12 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster={'config': {name: True}},
                       topics=[TWO, {'name': 'safe', 'config': {name: False}}])
         self.assertIn('lose acknowledged records in: t\n', text)
-        for roles in 'combined', 'separate':
-            cluster = {'roles': roles, 'per broker': [{'broker': 2, 'config': {name: True}}]}
+        for roles, broker in ('combined', 2), ('combined', 4), ('separate', 2):
+            cluster = {'roles': roles, 'brokers': 4,
+                       'per broker': [{'broker': broker, 'config': {name: True}}]}
             text = report('broker', '--no-advice', cluster=cluster, topics=[TWO])
-            self.assertEqual('lose acknowledged records in: t\n' in text, roles == 'combined')
+            self.assertEqual('lose acknowledged records in: t\n' in text,
+                             (roles, broker) == ('combined', 2))
 
     def test_the_lost_broker_has_the_partition_that_the_keys_use(self):
         one_key = producer('u', rate='10/s', keys={'uniform': [0, 0]})

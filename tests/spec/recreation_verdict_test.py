@@ -133,5 +133,23 @@ class Outputs(Case):
                       str(result['reasons']))
 
 
+class DeletedForGood(Case):
+    def deleted(self, protocol, seconds):
+        config = {'group.protocol': protocol, 'max.poll.interval.ms': seconds * 1000}
+        return run(topics=[{'name': 't', 'partitions': 2}, {'name': 'u', 'partitions': 2}],
+                   clients=[keyed(), member(topics=['t', 'u'], count=2, config=config)],
+                   faults=[fault(15, 'delete topic', 'u')], duration='100s')
+
+    def test_each_classic_member_retries_its_commit_before_it_joins(self):
+        """With 20 s, Java's consumers on Apache Kafka 4.4 stall for 41.6 s."""
+        for seconds in 10, 20:
+            wait = self.deleted('classic', seconds)['availability']['without_reads'][0]
+            self.assertAlmostEqual(wait['total_s'], 2 * seconds, delta=4)
+            self.assertEqual(wait['causes'][0]['error'], UNKNOWN)
+
+    def test_a_member_of_kip_848_does_not(self):
+        self.assertLess(self.deleted('consumer', 20)['counts']['seconds without reads'], 7)
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import PROGRAM, SCENARIOS, Case, call, producer
+from verdict_test import PROGRAM, SCENARIOS, Case, call, member, producer, run
 
 UNCLEAN = {'unclean.leader.election.enable': True}
 
@@ -28,6 +28,21 @@ class OwnFiles(Case):
                 self.assertEqual('Explained loss' in text, 'LOST' in text)
                 losses.add('LOST' in text)
         self.assertEqual(losses, {True, False})
+
+
+class LostCommits(Case):
+    def test_the_lag_begins_at_the_offset_that_the_new_coordinator_has(self):
+        """The only member stops for good at 30 s, and broker 2 lacks its commits after 12 s."""
+        topics = [{'name': 't', 'assignment': [[3]]},
+                  {'name': '__consumer_offsets', 'assignment': [[1, 2]],
+                   'config': {**UNCLEAN, 'min.insync.replicas': 1}}]
+        clients = [producer(rate='10/s', records=250),
+                   member(name='w', commit='after processing')]
+        faults = [fault(12, 'crash', 'broker(2)', 24), fault(30, 'leave', 'client(w-1)')]
+        for more, lag in ([], 0), ([fault(35, 'crash', 'broker(1)', 20)], 130):
+            result = run(topics=topics, clients=clients, faults=faults + more,
+                         phases=[{'chaos': '60s'}])
+            self.assertAlmostEqual(result['counts']['lag'], lag, delta=lag / 10)
 
 
 def output(*arguments):
