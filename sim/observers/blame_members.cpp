@@ -49,7 +49,7 @@ bool has_unused_id(const Scene& scene, const history::Reader& reader,
                    const std::vector<NodeIndex>& clients) {
   const auto* coordinator =
       coordinator_of(scene, scene.state.groups().find(group_ref(reader.group)));
-  if (coordinator == nullptr) return false;
+  if (coordinator == nullptr || clients.empty()) return false;
   std::set<std::string_view> client_ids;
   for (const NodeIndex client : clients) {
     if (scene.groups.client_ids().contains(client))

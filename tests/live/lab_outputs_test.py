@@ -124,19 +124,16 @@ def test_fetch_session_keeps_its_position_in_the_recreated_topic(batches):
 
 
 def test_member_owns_its_partition_in_the_recreated_topic():
-    def unowned():
-        return lab.judge()['counts']['time without owner']
-
     with Lab() as lab:
         reader = lab.client('reader')
         topics = b'\0\0\0\0\0\1\0\6orders'
         reader.join(subscription=topics + b'\xff' * 4,
                     assignment=topics + b'\0\0\0\1\0\0\0\0' + b'\xff' * 4)
         recreate(lab)
+        lab.client().produce(records(1))
+        time.sleep(1.5)
         reader.fetch(0)
-        before = unowned()
-        time.sleep(0.3)
-        same(unowned(), before)
+        says(lab.judge()['report'], 'the client sends no fetch')
 
 
 def test_note_names_the_part_that_repeats():
