@@ -196,9 +196,11 @@ bool Consumer::holds_back() const {
     return p.state == State::kFailed && !p.position;
   };
   if (!policy() && std::ranges::any_of(partitions_, lacks_offset)) return true;
-  if (!group_ || group_->preparation != Preparation::kCommitting) return false;
-  const auto* classic = std::get_if<Membership>(&group_->place);
-  return classic != nullptr && !classic->cooperative();
+  const auto* classic = group_ ? std::get_if<Membership>(&group_->place) : nullptr;
+  if (classic == nullptr) return false;
+  // It has lost its partitions, and reports that when its LeaveGroup has ended.
+  if (classic->leaving()) return true;
+  return group_->preparation == Preparation::kCommitting && !classic->cooperative();
 }
 
 }  // namespace logarium::client

@@ -62,8 +62,8 @@ class OffsetCommits {
   };
   void finish(ErrorCode error);
   void send(Context& c, CoordinatorLink& link, const Member& member);
-  // The error of the first part that has one. Offsets of topics that are gone are left out: nobody
-  // will ask for them.
+  // The error of the first part that has one. Offsets of a topic that is gone are left out, unless
+  // the member waits for it.
   ErrorCode read(Context& c, const Member& member, const protocol::OffsetCommitResponse& response);
 
   Rules rules_;

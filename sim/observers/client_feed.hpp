@@ -62,6 +62,7 @@ class ClientFeed {
     std::optional<Instant> ended;            // its last process
     std::optional<Instant> processes_since;  // the records of its last poll
     bool polls_late = false;                 // that has taken longer than max.poll.interval.ms
+    std::optional<std::pair<PartitionRef, Offset>> uncommitted;  // a position in its last late poll
   };
 
   // The records that a reader was given.
@@ -88,6 +89,7 @@ class ClientFeed {
   void measure_end_to_end(const workload::History& own, Client& client, Instant now);
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
+  void drop_auto_commit(NodeIndex node, Client& client, Instant now);
   void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   [[nodiscard]] history::Committer committer(NodeIndex member) const;

@@ -55,11 +55,20 @@ void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
   follow_poll(scene, node, client);
   history_.reader(*client.reader).late_polls.lately = client.polls_late;
   client.processes_since.reset();
-  // It has lost its membership, so its client drops the auto commit of those records.
   const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
-  if (client.polls_late && std::get<ConsumerConfig>(library->setup()->config).enable_auto_commit)
-    history_.offset_commit_failed(committer(node), protocol::ErrorCode::kUnknownMemberId,
-                                  scene.world.now(), scene.world.now());
+  if (client.polls_late && !client.last_poll.empty() &&
+      std::get<ConsumerConfig>(library->setup()->config).enable_auto_commit)
+    drop_auto_commit(node, client, scene.world.now());
+}
+
+// The member has lost its place, so its client does not commit its last poll. An earlier such wait
+// is over if another member has committed those records.
+void ClientFeed::drop_auto_commit(NodeIndex node, Client& client, Instant now) {
+  const auto& [ref, range] = client.last_poll.front();
+  if (const auto before = std::exchange(client.uncommitted, std::pair(ref, range.next));
+      before && history_.reading(*client.reader, before->first)->last_commit >= before->second)
+    history_.committer_stopped(committer(node), last_look_);
+  history_.offset_commit_failed(committer(node), protocol::ErrorCode::kUnknownMemberId, now, now);
 }
 
 // A poll counts as late from its limit on, because it may never end.

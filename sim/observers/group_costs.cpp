@@ -25,7 +25,7 @@ constexpr NoteSet kOfGroups =
                 note::OffsetCommitted, note::OffsetForgotten, note::MemberJoined,
                 note::PartitionAssigned, note::PartitionRevoked, note::PositionReset,
                 note::TopicDeleted, note::ReplicaPlaced, note::ProcessEnded, note::BecameLeader,
-                note::PartitionCommitted>();
+                note::PartitionCommitted, note::GroupCoordinatorLoaded>();
 
 // Adds up what has passed since the number of partitions without an owner changed last.
 void add_up(Costs::Group& group, Instant now) {
@@ -161,6 +161,16 @@ struct GroupCosts::Folder {
       return move_offset(of, n.partition, std::nullopt);
     move_offset(of, n.partition, of.partitions[n.partition].committed);
     of.partitions[n.partition].expired = true;
+  }
+  // The new coordinator may lack the last commits.
+  void operator()(const note::GroupCoordinatorLoaded&) const {
+    for (const checkers::GroupState& known : state.groups().all()) {
+      for (const checkers::GroupPartition& one : known.partitions) {
+        if (one.last_written && one.loaded && one.loaded != one.last_written->offset)
+          move_offset(group(known.ref), one.ref,
+                      one.committed().value_or(state.find(one.ref)->ghost_start));
+      }
+    }
   }
   // While the committed offset stands a lag only grows, so it is greatest just before a change.
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {

@@ -216,6 +216,16 @@ class FormerMembers(Case):
                          clients=[writer, member(), slow])
             self.assertEqual(result['counts']['seconds without offset commits'] > 100, stalls)
 
+    def test_a_member_without_partitions_does_not_wait_to_commit(self):
+        config = {'group.protocol': 'consumer', 'max.poll.interval.ms': 8000}
+        work = {'processing': {'per poll': '1s'}, 'config': config}
+        pauses = [{'at': at, 'for': '12s', 'pause': 'client(w-1)'} for at in ('20.5s', '103.5s')]
+        result = run(duration='170s', faults=[*pauses, {'at': '100s', 'leave': 'client(x-1)'}],
+                     clients=[producer(), member(name='w', **work),
+                              member(name='x', start='10s', config=config)])
+        self.assertIn('in 2 polls', str(result['remarks']))
+        self.assertLess(result['counts']['seconds without offset commits'], 30)
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -150,6 +150,16 @@ class DeletedForGood(Case):
     def test_a_member_of_kip_848_does_not(self):
         self.assertLess(self.deleted('consumer', 20)['counts']['seconds without reads'], 7)
 
+    def test_a_member_that_has_left_during_its_commit_gets_no_more_records(self):
+        reader = member(topics=['t', 'u'], commit='before processing',
+                        processing={'per poll': '900ms'}, config={'max.poll.interval.ms': 65_000})
+        load = {'rate': '5/s', 'config': {'logarium.partitioner': 'round-robin'}}
+        result = run(topics=[{'name': name, 'partitions': 4} for name in 'tu'],
+                     clients=[producer(**load), producer('u', records=65, **load), reader],
+                     faults=[fault(13, 'delete topic', 'u')],
+                     phases=[{'chaos': '25s'}, {'heal': 'all'}, {'quiesce': '230s'}])
+        self.assertEqual(result['counts']['delivered twice'], 0)
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -43,6 +43,7 @@ class LostCommits(Case):
             result = run(topics=topics, clients=clients, faults=faults + more,
                          phases=[{'chaos': '60s'}])
             self.assertAlmostEqual(result['counts']['lag'], lag, delta=lag / 10)
+            self.assertGreaterEqual(result['counts']['greatest lag'], result['counts']['lag'])
 
 
 def output(*arguments):
