@@ -144,9 +144,9 @@ Blocker Consumer::coordinator_blocker(const Outlook& view) const {
 Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   const std::optional<std::uint32_t> slot = find(partition);
   if (!slot && !group_) return {.kind = Blocker::Kind::kMetadata};
-  const bool rebalances = group_ && group_->preparation == GroupSide::Preparation::kCommitting;
-  if (!slot || (rebalances && (holds_back() || std::ranges::binary_search(
-                                                   group_->leaving, partitions_[*slot].name)))) {
+  const bool commits = group_ && group_->preparation == GroupSide::Preparation::kCommitting;
+  if (!slot || gives_up_all() ||
+      (commits && std::ranges::binary_search(group_->leaving, partitions_[*slot].name))) {
     const auto* classic = std::get_if<Membership>(&group_->place);
     const TopicInfo* topic = view.metadata.find(partition.topic);
     const bool known =
@@ -156,7 +156,7 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
             .learns_at = known ? std::nullopt : std::optional(view.metadata.due())};
   }
   const Partition& p = partitions_[*slot];
-  if (holds_back() || (p.state == State::kFailed && !policy()))
+  if (lacks_offset() || (p.state == State::kFailed && !policy()))
     return {.kind = Blocker::Kind::kPosition};
   // The next fetch from a broker waits until the application has taken all of the last one.
   for (const Fetched& one : fetched_) {

@@ -379,6 +379,11 @@ bool ClientNode::commits_offsets() const {
   return consumer != nullptr && consumer->commits_offsets();
 }
 
+bool ClientNode::must_join() const {
+  const auto* consumer = state_ ? std::get_if<Consumer>(&state_->main.machine) : nullptr;
+  return consumer != nullptr && consumer->must_join();
+}
+
 const rpc::AuthenticationFailure* ClientNode::authentication_failure() const {
   if (!state_) return nullptr;
   const rpc::AuthenticationFailure* failure = state_->main.outbound.authentication_failure();

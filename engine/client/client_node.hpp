@@ -74,6 +74,8 @@ class ClientNode : public Node {
   [[nodiscard]] Blocker read_blocker(std::optional<PartitionRef> partition, Instant now) const;
   // Whether an OffsetCommit waits to be sent or for its response.
   [[nodiscard]] bool commits_offsets() const;
+  // Whether it has subscribed and knows that it is no member of its group.
+  [[nodiscard]] bool must_join() const;
   [[nodiscard]] bool buffer_is_full() const;
   // The last refusal of its login since a broker accepted it; null without one. Valid until the
   // next step.

@@ -56,6 +56,9 @@ class Consumer {
   [[nodiscard]] Blocker blocker(const Outlook& view, PartitionRef partition) const;
   [[nodiscard]] Blocker coordinator_blocker(const Outlook& view) const;
   [[nodiscard]] bool commits_offsets() const { return group_ && group_->commits.pending(); }
+  [[nodiscard]] bool must_join() const {
+    return group_ && group_->member().subscribed() && group_->member().generation() < 0;
+  }
   void describe(StateVisitor& v) const;
 
  private:
@@ -198,7 +201,9 @@ class Consumer {
   [[nodiscard]] Instant group_deadline(Instant now) const;
   [[nodiscard]] std::shared_ptr<const PollResult> take_changes();
   void remember_place();
-  [[nodiscard]] bool holds_back() const;
+  [[nodiscard]] bool holds_back() const { return lacks_offset() || gives_up_all(); }
+  [[nodiscard]] bool lacks_offset() const;
+  [[nodiscard]] bool gives_up_all() const;
   void ask_committed(Context& c, const std::vector<std::uint32_t>& slots);
   void committed_answered(Context& c, const rpc::Reply& reply);
 

@@ -280,7 +280,8 @@ void Consumer::ask_committed(Context& c, const std::vector<std::uint32_t>& slots
   std::optional<std::int16_t> version;
   for (auto& topic : grouped(names)) {
     const TopicInfo* info = c.metadata.find(topic.topic);
-    const bool by_id = info != nullptr && !info->id.is_zero() && !is_stand_in(info->id);
+    const bool by_id = g.member().uses_topic_ids() && info != nullptr && !info->id.is_zero() &&
+                       !is_stand_in(info->id);
     if (!by_id) version = CoordinatorLink::kNewestFetchByName;
     request->topics->push_back({topic.topic, topic.partitions});
     group.topics->push_back(

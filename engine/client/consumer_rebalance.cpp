@@ -188,14 +188,16 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
   return false;
 }
 
+// Java's poll throws NoOffsetForPartitionException before it takes records of any partition.
+bool Consumer::lacks_offset() const {
+  return !policy() && std::ranges::any_of(partitions_, [](const Partition& p) {
+    return p.state == State::kFailed && !p.position;
+  });
+}
+
 // While offsets are committed before all partitions are given up, positions must not move past
 // them: the records would be read twice.
-bool Consumer::holds_back() const {
-  // Java's poll throws NoOffsetForPartitionException before it takes records of any partition.
-  const auto lacks_offset = [](const Partition& p) {
-    return p.state == State::kFailed && !p.position;
-  };
-  if (!policy() && std::ranges::any_of(partitions_, lacks_offset)) return true;
+bool Consumer::gives_up_all() const {
   const auto* classic = group_ ? std::get_if<Membership>(&group_->place) : nullptr;
   if (classic == nullptr) return false;
   // It has lost its partitions, and reports that when its LeaveGroup has ended.

@@ -55,7 +55,7 @@ class HeartbeatMembership final : public Member {
   void on_metadata(Context& c, CoordinatorLink& link) override;
 
   [[nodiscard]] State state() const { return state_; }
-  [[nodiscard]] bool waits_for_deleted_partitions() const override { return false; }
+  [[nodiscard]] bool uses_topic_ids() const override { return true; }
   [[nodiscard]] protocol::ErrorCode commit_refusal() const override {
     return generation_ < 0 ? ErrorCode::kUnknownMemberId : ErrorCode::kNone;
   }

@@ -42,8 +42,8 @@ class Member {
 
   // Why it may not commit now; kNone when it may.
   [[nodiscard]] virtual protocol::ErrorCode commit_refusal() const = 0;
-  // Whether a commit before a revocation is retried for a partition that was deleted.
-  [[nodiscard]] virtual bool waits_for_deleted_partitions() const { return true; }
+  // Java's classic consumer names topics in OffsetCommit and OffsetFetch; that of KIP-848 uses ids.
+  [[nodiscard]] virtual bool uses_topic_ids() const { return false; }
   [[nodiscard]] bool leaving() const { return leaving_; }
   // The generation, or the member's epoch. -1: it is no member, or is one no more.
   [[nodiscard]] std::int32_t generation() const { return generation_; }

@@ -91,7 +91,7 @@ void OffsetCommits::send(Context& c, CoordinatorLink& link, const Member& member
   });
   std::optional<std::int16_t> version;
   for (const CommittedOffset& entry : first.what.offsets) {
-    const Uuid id = is_stand_in(entry.topic) ? Uuid{} : entry.topic;
+    const Uuid id = member.uses_topic_ids() && !is_stand_in(entry.topic) ? entry.topic : Uuid{};
     if (id.is_zero()) version = CoordinatorLink::kNewestCommitByName;
     const auto& topics = request->topics;
     if (topics.empty() || topics.back().name != entry.partition.topic ||
@@ -118,7 +118,7 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   first.sent = false;
   ErrorCode error = ErrorCode::kNetworkException;
   if (reply.outcome == rpc::Outcome::kAnswered) {
-    error = read(c, member, protocol::as<OffsetCommitResponse>(reply.body));
+    error = read(c, protocol::as<OffsetCommitResponse>(reply.body));
   }
   last_error_ = error;
   if (error == ErrorCode::kNone) {
@@ -135,8 +135,8 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
     member.refused(c, error);
   // A heartbeat brings the newest epoch, which the next attempt has (KIP-848).
   const bool again = protocol::is_retriable(error) || error == ErrorCode::kStaleMemberEpoch;
-  const bool deleted = error == ErrorCode::kUnknownTopicOrPartition &&
-                       !member.waits_for_deleted_partitions() &&
+  // A classic member retries even for a deleted topic, which delays its rebalance.
+  const bool deleted = error == ErrorCode::kUnknownTopicOrPartition && member.uses_topic_ids() &&
                        first.what.purpose == Purpose::kRebalance;
   if (!again || deleted || first.what.purpose == Purpose::kPeriodic) {
     finish(error);
@@ -145,8 +145,7 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   first.retry_at = c.now() + backoff_.pause(c.step().random(), ++first.failures);
 }
 
-ErrorCode OffsetCommits::read(Context& c, const Member& member,
-                              const OffsetCommitResponse& response) {
+ErrorCode OffsetCommits::read(Context& c, const OffsetCommitResponse& response) {
   auto& offsets = waiting_.front().what.offsets;
   ErrorCode error = ErrorCode::kNone;
   for (const auto& topic : response.topics) {
@@ -159,14 +158,9 @@ ErrorCode OffsetCommits::read(Context& c, const Member& member,
       const auto at = std::find_if(offsets.begin(), offsets.end(), is_it);
       if (partition.error_code == ErrorCode::kUnknownTopicId && at != offsets.end()) {
         const TopicInfo* known = c.metadata.find(at->partition.topic);
-        const bool deleted =
-            known != nullptr && known->error == ErrorCode::kUnknownTopicOrPartition;
-        // Java's classic consumer commits by name, so it fails until a topic has that name again.
-        if (deleted && member.waits_for_deleted_partitions()) {
-          if (error == ErrorCode::kNone) error = ErrorCode::kUnknownTopicOrPartition;
-          continue;
-        }
-        if (deleted || known == nullptr || known->id != at->topic) {
+        const bool gone = known == nullptr || known->id != at->topic ||
+                          known->error == ErrorCode::kUnknownTopicOrPartition;
+        if (gone) {
           offsets.erase(at);
           continue;
         }

@@ -62,9 +62,8 @@ class OffsetCommits {
   };
   void finish(ErrorCode error);
   void send(Context& c, CoordinatorLink& link, const Member& member);
-  // The error of the first part that has one. Offsets of a topic that is gone are left out, unless
-  // the member waits for it.
-  ErrorCode read(Context& c, const Member& member, const protocol::OffsetCommitResponse& response);
+  // The error of the first part that has one. Offsets of a topic id that is gone are left out.
+  ErrorCode read(Context& c, const protocol::OffsetCommitResponse& response);
 
   Rules rules_;
   Duration request_timeout_;

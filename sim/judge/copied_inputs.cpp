@@ -83,7 +83,7 @@ class CopiedInputs {
 
   [[nodiscard]] Offset committed_in(PartitionRef ref) const {
     const checkers::GroupPartition* own = group_ == nullptr ? nullptr : group_->find(ref);
-    return own != nullptr && own->last_written ? own->last_written->offset : Offset(0);
+    return own == nullptr ? Offset(0) : own->committed().value_or(Offset(0));
   }
 
   [[nodiscard]] bool is_committed(const checkers::PartitionState& partition, Offset offset) const {

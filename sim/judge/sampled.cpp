@@ -74,13 +74,15 @@ struct Absence {
 };
 
 // For how long a consumer may stall in the exact run although it does not in the sample. If a
-// record is committed just as its broker fails, its consumer waits as long as producers
-// do. A sample seldom has such a record.
+// record is committed just as its broker fails, its consumer may wait as long as producers do,
+// whatever they wait for later. A sample seldom has such a record.
 Duration unseen_read_stall(const Outcome& outcome) {
   Duration longest;
   if (outcome.records.consumers.empty()) return longest;
-  for (const Impact::Wait& wait : outcome.impact.unacknowledged)
-    longest = std::max(longest, Absence(wait).whole());
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
+    const Absence absence(wait);
+    longest = std::max(longest, absence.unanswered.ns > 0 ? wait.total : absence.down);
+  }
   return longest;
 }
 
@@ -113,6 +115,27 @@ Duration unanswered_commit(const Outcome& outcome, const scenario::Model& model)
   return milliseconds(ms);
 }
 
+Duration longest_wait(const Impact& all) {
+  Duration longest;
+  for (const auto* waits :
+       {&all.unacknowledged, &all.unreplicated, &all.unreadable, &all.offset_commits}) {
+    for (const Impact::Wait& wait : *waits) longest = std::max(longest, wait.total);
+  }
+  return longest;
+}
+
+// How far a lag may be off. The records of an outage arrive at once, and it depends on batches and
+// on commits in flight how many of them are uncommitted together.
+std::int64_t backlog_margin(const Outcome& outcome, const scenario::Model& model) {
+  double per_second = 0;
+  for (const scenario::Client& one : model.clients) {
+    if (one.kind == scenario::ClientKind::kProducer)
+      per_second += static_cast<double>(one.rate.value()) / 3600;
+  }
+  const auto ms = static_cast<double>(longest_wait(outcome.impact).whole_ms());
+  return std::llround(per_second * ms / 1000);
+}
+
 // A wait that the sample may lack altogether is as long as the longest of any kind. It begins with
 // a record that is unreplicated, unread or being committed when a fault fires.
 Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
@@ -130,17 +153,15 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
     return count.has(Count::kAfterOffsetCommitWaits) &&
            client.commit != scenario::CommitKind::kAutomatic;
   };
+  if (!count.has(Count::kOfWaits) || count.name == "lag drain time") return {};
   Duration longest;
-  if (!count.has(Count::kOfWaits) || count.name == "lag drain time" ||
-      std::ranges::none_of(model.clients, is_exposed))
-    return longest;
-  const Impact& all = outcome.impact;
-  for (const auto* waits :
-       {&all.unacknowledged, &all.unreplicated, &all.unreadable, &all.offset_commits}) {
-    for (const Impact::Wait& wait : *waits) longest = std::max(longest, wait.total);
-  }
-  return count.has(Count::kAfterOffsetCommitWaits) ? longest + unanswered_commit(outcome, model)
-                                                   : longest;
+  if (std::ranges::any_of(model.clients, is_exposed)) longest = longest_wait(outcome.impact);
+  if (count.has(Count::kAfterOffsetCommitWaits)) return longest + unanswered_commit(outcome, model);
+  // An end-to-end latency includes a read stall, and the one that the sample has may follow it.
+  const Duration stall = unseen_read_stall(outcome);
+  if (count.has(Count::kAfterWriteWaits) && count.has(Count::kAfterReadWaits) && stall.ns > 0)
+    longest = std::max(longest, stall + outcome.impact.longest_unread);
+  return longest;
 }
 
 // How many partitions' waits the count adds up.
@@ -214,7 +235,11 @@ std::int64_t internal_losses(const Outcome& outcome, const scenario::CountName& 
 }
 
 // A request in flight has N records in the sample where the exact run may have one.
-bool counts_requests_in_flight(const Outcome& outcome, const scenario::Count& count) {
+// A member whose commit is unanswered stops reading, so in the exact run it may repeat less.
+bool counts_requests_in_flight(const Outcome& outcome, const scenario::Model& model,
+                               const scenario::Count& count) {
+  const bool repeats = count.name == "duplicates" || count.name == "delivered twice";
+  if (repeats && unanswered_commit(outcome, model).ns > 0) return true;
   if (count.name == "duplicates") return outcome.counts.at("stored twice") > 0;
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
 }
@@ -368,7 +393,7 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
     why =
         fmt::format("a member takes up to {} s for one simulated record, and cannot poll meanwhile",
                     in_seconds(longest_record(model), 1));
-  } else if (reached && !happened && counts_requests_in_flight(outcome, count)) {
+  } else if (reached && !happened && counts_requests_in_flight(outcome, model, count)) {
     why = "a sample overstates the records that are in flight";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
     why = "a batch stayed out of sequence, which a sample overstates";
@@ -387,11 +412,12 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {
-    const std::int64_t margin =
-        count.has(Count::kOfRecords)
-            ? std::max(records_margin(seen, outcome.sample), rounding_margin(outcome, model, seen))
-            : wait_margin(outcome, model, parsed, seen,
-                          seen <= limit ? outcome.counts.at("faults") : 0);
+    const std::int64_t backlog = count.name == "greatest lag" ? backlog_margin(outcome, model) : 0;
+    const std::int64_t margin = count.has(Count::kOfRecords)
+                                    ? backlog + std::max(records_margin(seen, outcome.sample),
+                                                         rounding_margin(outcome, model, seen))
+                                    : wait_margin(outcome, model, parsed, seen,
+                                                  seen <= limit ? outcome.counts.at("faults") : 0);
     const std::string_view unit = count.unit == Count::kMilliseconds ? " ms" : "";
     const Duration unseen = unseen_wait(outcome, model, count);
     const std::int64_t most =

@@ -123,7 +123,7 @@ struct Clues {
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_errors;
   std::map<ProducerId, Producer> producers;
   std::vector<NodeIndex> stalled;   // clients whose transaction has waited for more than kStall
-  std::vector<NodeIndex> crashing;  // clients that crash in each transaction
+  std::vector<NodeIndex> crashing;  // clients that keep crashing before they commit
   std::map<TransactionRef, note::TransactionCause> aborted_by;
   // When an unfinished transaction times out, or when it was decided.
   struct Due {
@@ -286,6 +286,9 @@ class Blame {
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
+  [[nodiscard]] std::optional<Cause> late_polls_in(const std::string& group) const;
+  // Whether the producer's request only takes the usual time of replication.
+  [[nodiscard]] bool replicates_as_usual(NodeIndex producer, const Cause& cause) const;
   [[nodiscard]] std::optional<Cause> refused_outputs(NodeIndex member) const;
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
   [[nodiscard]] std::optional<Cause> failing_markers(const std::string& transactional_id,

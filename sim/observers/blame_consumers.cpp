@@ -23,14 +23,19 @@ bool withholds(const Cause& cause, NodeIndex consumer) {
   return cause.why != Why::kUnknown && cause.why != Why::kBusy;
 }
 
-Cause of_late_polls(const history::Reader::LatePolls& late) {
-  return {Why::kLatePolls,
-          {},
-          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
-           2 * late.longest.whole_ms()}};
-}
-
 }  // namespace
+
+std::optional<Cause> Blame::late_polls_in(const std::string& group) const {
+  for (const history::Reader& reader : history_.readers()) {
+    const history::Reader::LatePolls& late = reader.late_polls;
+    if (reader.group != group || !late.lately) continue;
+    return Cause{Why::kLatePolls,
+                 {},
+                 {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
+                  2 * late.longest.whole_ms()}};
+  }
+  return std::nullopt;
+}
 
 // Between two attempts a real client shows nothing, and a simulated one only what it does next.
 std::optional<Cause> Blame::refused(NodeIndex client) const {
@@ -84,6 +89,8 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
   if (const auto* own = member_application(member);
       own != nullptr && own->group_error() != ErrorCode::kNone)
     return with_size_limit({Why::kMemberStopped, member, {}, own->group_error()}, member);
+  const bool crashes = std::ranges::count(clues_.crashing, member) > 0;
+  if (crashes && !runs(member)) return {Why::kCrashLoop, member};
   Request request{member, {}};
   if (scene_.world.application(member) == nullptr) {
     request.blocker =
@@ -102,10 +109,10 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
     return with_cut(
         {Why::kRefused, {}, {}, refusal->second.error},
         stale_broker(member, home(group::kOffsetsTopic, group), refusal->second.wrong_broker));
-  for (const history::Reader& reader : history_.readers()) {
-    if (reader.group != group || !reader.late_polls.lately) continue;
-    if (is_vague(cause)) return of_late_polls(reader.late_polls);
-  }
+  if (const auto late = is_vague(cause) ? late_polls_in(group) : std::nullopt) return *late;
+  if (crashes && cause.why == Why::kUnknown) return {Why::kCrashLoop, member};
+  if (const auto refusal = cause.why == Why::kUnknown ? refused_outputs(member) : std::nullopt)
+    return *refusal;
   const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
   // The commit queues behind the member's JoinGroup.
   const bool fails = commits_first(member, request.blocker) && cause.why == Why::kRefused &&
@@ -138,6 +145,11 @@ Cause Blame::of_takeover(const history::Reader& reader, NodeIndex owner,
   if (std::ranges::none_of(members_of(reader).working, could_read)) return {Why::kBusy};
   if (auto cause = of_member(reader, owner)) return *cause;
   return of_group(reader, partition);
+}
+
+bool Blame::replicates_as_usual(NodeIndex producer, const Cause& cause) const {
+  return cause.why == Why::kFollower && cause.advice.setting.empty() && runs(*cause.node) &&
+         std::ranges::count(clues_.stalled, producer) == 0;
 }
 
 // A copier that reads the same inputs again and again is neither busy nor short of records.
@@ -178,11 +190,10 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
       (cause.advice.setting.empty() || !reaches_any(*owner)))
     cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
-  const history::Reader::LatePolls& late = reader.late_polls;
   const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
                        cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
                        cause.why == Why::kSlowMember || cause.why == Why::kStoppedPolling;
-  return late.lately && follows ? of_late_polls(late) : cause;
+  return follows && reader.late_polls.lately ? *late_polls_in(reader.group) : cause;
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

@@ -450,6 +450,9 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     refusal = with_cut(
         refusal, stale_broker(producer, home(group::kOffsetsTopic, member->group_id), at.node));
   }
+  if (const ConsumerConfig* member = consumer_config(producer);
+      member != nullptr && history::is_of_rebalance(refusal.error))
+    refusal = late_polls_in(member->group_id).value_or(refusal);
   if (aborted == clues_.aborted_by.end()) return refusal;
   if (aborted->second == note::TransactionCause::kNewProducer) {
     // An application also aborts its own transaction when it replaces its producer. A real client's
@@ -511,7 +514,7 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;
   const bool gone = !runs(producer.node) || !same;
   const Cause root = gone ? Cause{} : of_producer(producer.node, nullptr);
-  const bool has_root = !is_vague(root) && root.via;
+  const bool has_root = !is_vague(root) && root.via && !replicates_as_usual(producer.node, root);
   if (has_root && !is_unanswered(root)) return in_step(root, Cause::Step::kTransaction);
   const workload::Application* application = scene_.world.application(producer.node);
   const auto* made = application == nullptr ? nullptr : application->transaction_history();

@@ -16,25 +16,27 @@ namespace {
 
 using protocol::ErrorCode;
 
-// The member that assigns the partitions of a classic group.
-std::optional<NodeIndex> classic_leader(const Scene& scene, const std::string& group) {
+const group::Group* classic_group(const Scene& scene, const std::string& name) {
   for (const checkers::Coordinated& one : checkers::coordinated(scene.state, scene.world)) {
-    const auto found = one.shard.groups().find(group);
-    if (found != one.shard.groups().end() && found->second.members().leader())
-      return scene.groups.node_of(member_ref(found->second.members().leader_id()));
+    const auto found = one.shard.groups().find(name);
+    if (found != one.shard.groups().end()) return &found->second;
   }
-  return std::nullopt;
+  return nullptr;
+}
+
+// The member that assigns the partitions of a classic group.
+std::optional<NodeIndex> classic_leader(const Scene& scene, const std::string& name) {
+  const group::Group* group = classic_group(scene, name);
+  if (group == nullptr || !group->members().leader()) return std::nullopt;
+  return scene.groups.node_of(member_ref(group->members().leader_id()));
 }
 
 // Whether the group's last rebalance began without members, and has not been restarted since.
 // A coordinator that has lost records may have loaded a former member, which does not join.
 bool began_empty(const Scene& scene, const checkers::GroupState& state) {
-  for (const checkers::Coordinated& one : checkers::coordinated(scene.state, scene.world)) {
-    const auto found = one.shard.groups().find(state.name);
-    if (found != one.shard.groups().end() && found->second.members().pending_empty() &&
-        !found->second.members().all_joined())
-      return false;
-  }
+  const group::Group* held = classic_group(scene, state.name);
+  if (held != nullptr && held->members().pending_empty() && !held->members().all_joined())
+    return false;
   const GroupCosts& costs = scene.groups;
   const GroupRef ref = state.ref;
   const auto group = costs.groups().find(ref);

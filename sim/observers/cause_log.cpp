@@ -448,7 +448,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   const Instant now = scene.world.now();
   history::History& history = feed.history();
   clues_.stalled = feed.transactions().waiting_before(now - history::kStall);
-  clues_.crashing = feed.transactions().crashing();
+  clues_.crashing = feed.crashing();
   const Blame blame(scene, history, clues_, real);
   next_look_ = now + kIdleLookInterval;
   add_blocked_transactions(scene, feed, blame);

@@ -32,6 +32,8 @@ class ClientFeed {
   [[nodiscard]] const history::History& history() const { return history_; }
   [[nodiscard]] history::History& history() { return history_; }
   [[nodiscard]] const CommitWaits& transactions() const { return transactions_; }
+  // Clients whose process ends again and again before they commit a transaction or offsets.
+  [[nodiscard]] std::vector<NodeIndex> crashing() const;
   // Of a simulated client; empty for one that writes nothing.
   [[nodiscard]] std::optional<history::WriterId> writer_of(NodeIndex client) const {
     return client.value() < clients_.size() ? clients_[client.value()].writer : std::nullopt;
@@ -73,6 +75,13 @@ class ClientFeed {
     bool add(workload::Uid uid);
   };
 
+  // A group has gone back to records that it had received, and has committed none of them since.
+  struct Rewind {
+    Offset to;
+    Instant since;
+    bool read_again = false;
+  };
+
   void on_server_note(const Scene& scene, NodeIndex node, const Note& note);
   void follow_resets(const world::EventView& event);
   void on_reset(const Scene& scene, NodeIndex coordinator, const note::OffsetCommitted& commit);
@@ -90,6 +99,7 @@ class ClientFeed {
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
   void drop_auto_commit(NodeIndex node, Client& client, Instant now);
+  void follow_rewind(const Scene& scene, NodeIndex node, const note::PositionReset& reset);
   void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   [[nodiscard]] history::Committer committer(NodeIndex member) const;
@@ -110,6 +120,8 @@ class ClientFeed {
   std::map<CommandId, bool> moved_;          // by reset that was written: it changed an offset
   // At the site of a mirror, the last offsets that no member committed.
   std::map<std::pair<GroupRef, PartitionRef>, Offset> checkpoints_;
+  std::map<std::pair<history::ReaderId, PartitionRef>, Rewind> rewinds_;
+  std::set<NodeIndex> crash_loops_;  // members, until they commit
   Delivered to_anybody_;
   std::vector<Delivered> to_reader_;            // by ReaderId
   std::vector<std::optional<NodeId>> leaders_;  // by PartitionState::index

@@ -71,6 +71,36 @@ void ClientFeed::drop_auto_commit(NodeIndex node, Client& client, Instant now) {
   history_.offset_commit_failed(committer(node), protocol::ErrorCode::kUnknownMemberId, now, now);
 }
 
+// If a group goes back to the same offset twice, its offsets have waited since the first time,
+// although no commit was refused. A crash loop does that, and so does a copier whose outputs fail.
+void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
+                               const note::PositionReset& reset) {
+  const Client& client = clients_[node.value()];
+  const auto* member =
+      dynamic_cast<const workload::GroupConsumerApplication*>(scene.world.application(node));
+  const bool chosen =
+      reset.cause == note::ResetCause::kNoPosition || reset.cause == note::ResetCause::kSeek;
+  if (!chosen || member == nullptr || !member->commits_offsets() ||
+      reset.to >= history_.reading(*client.reader, reset.partition)->furthest)
+    return;
+  const Instant now = scene.world.now();
+  const auto [at, first] = rewinds_.try_emplace({*client.reader, reset.partition});
+  Rewind& rewind = at->second;
+  const auto waiter = history_.commit_waiters().find(committer(node));
+  const bool committed =
+      waiter != history_.commit_waiters().end() && waiter->second.last_success() > rewind.since;
+  if (first || committed || rewind.to != reset.to) rewind = {reset.to, now};
+  if (!std::exchange(rewind.read_again, false)) return;
+  commit_waiter(node).failed(rewind.since, now);
+  if (client.ended > rewind.since) crash_loops_.insert(node);
+}
+
+std::vector<NodeIndex> ClientFeed::crashing() const {
+  std::vector<NodeIndex> out = transactions_.crashing();
+  out.insert(out.end(), crash_loops_.begin(), crash_loops_.end());
+  return out;
+}
+
 // A poll counts as late from its limit on, because it may never end.
 void ClientFeed::follow_poll(const Scene& scene, NodeIndex node, Client& client) {
   history::Reader& reader = history_.reader(*client.reader);
@@ -106,6 +136,7 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
         reset->to <= history_.reading(reader, reset->partition)->reached)
       return;
     history_.positioned(reader, reset->partition, reset->to, why, scene.world.now());
+    follow_rewind(scene, node, *reset);
     skip_invisible(scene.state, reset->partition);
   } else if (const auto* found = note.get_if<note::TruncationDetected>()) {
     // Without a reset policy no new position follows, and the records from there on stay pending.
@@ -117,6 +148,8 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     if (told->offset < Offset(0)) client.without_offset.insert(told->partition);
   } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
     history_.committed(reader, acked->partition, acked->offset);
+    rewinds_.erase({reader, acked->partition});
+    crash_loops_.erase(node);
     const Instant now = scene.world.now();
     history_.offset_commit_succeeded(
         committer(node), std::exchange(client.commits_since, std::nullopt).value_or(now), now);
@@ -178,6 +211,8 @@ void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollRe
   const history::History::Delivery delivery{*client.reader, node.value(), node.value(),
                                             history::Deliveries::Identity::kMember};
   for (const client::PolledBatch& batch : result.batches) {
+    if (const auto rewind = rewinds_.find({*client.reader, batch.ref}); rewind != rewinds_.end())
+      rewind->second.read_again = true;
     ranges_.clear();
     history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
     for (const history::Range& range : ranges_) {

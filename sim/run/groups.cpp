@@ -194,6 +194,12 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
   // Members keep their partitions during a cooperative rebalance.
   if (note::rebalances(known->state) && is_current(state, *known))
     return fmt::format("{} is rebalancing{}", group, waits_text(world, state, group));
+  // A static member that polled too late has left without telling its coordinator.
+  for (const Member& member : members) {
+    const auto* node = dynamic_cast<const client::ClientNode*>(world.node(member.node));
+    if (node != nullptr && node->must_join())
+      return fmt::format("{} has yet to join {}", world.name(member.node), group);
+  }
   return {};
 }
 

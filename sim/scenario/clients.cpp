@@ -78,15 +78,14 @@ std::string uncounted_outputs(const Model& model, const Client& copier) {
          " with isolation.level=read_committed";
 }
 
-namespace {
-
-// Empty if the config is not set.
 std::optional<bool> compresses(const ConfigMap& config) {
   const auto given = config.find("compression.type");
   if (given == config.end()) return std::nullopt;
   const std::string codec = lower_case(given->second.text);
   return codec != "none" && codec != "producer" && codec != "uncompressed";
 }
+
+namespace {
 
 bool leaders_compress(const Model& model, const std::string& name) {
   bool by_default = compresses(model.cluster.config).value_or(false);

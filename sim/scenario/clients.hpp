@@ -28,6 +28,8 @@ struct ClientNode {
 [[nodiscard]] std::vector<std::string> client_addresses(const Model& model);
 // Empty for a consumer.
 [[nodiscard]] const ConfigMap& producer_configs(const Client& client);
+// Whether compression.type names a codec. Empty if it is not set.
+[[nodiscard]] std::optional<bool> compresses(const ConfigMap& config);
 // Whether a producer or a leader may compress the client's records, or copies of them.
 [[nodiscard]] bool is_compressed(const Model& model, const Client& writer);
 // How many bytes of each value do not compress. REQUIRES: the model is resolved.

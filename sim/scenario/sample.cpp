@@ -348,10 +348,7 @@ bool has_small_buffer(const Model& model) {
 // The estimate of the compression ratio follows the batches, and a sample has other ones.
 bool may_fill_compressed_buffer(const Model& model, Duration wait) {
   return std::ranges::any_of(model.clients, [&](const Client& client) {
-    const auto codec = client.config.find("compression.type");
-    if (client.kind != ClientKind::kProducer || codec == client.config.end() ||
-        codec->second.text == "none")
-      return false;
+    if (client.kind != ClientKind::kProducer || compresses(client.config) != true) return false;
     const double bytes = static_cast<double>(client.rate.value()) / 3600 /
                          static_cast<double>(client.count.least()) *
                          static_cast<double>(wait.whole_ms()) / 1000 *

@@ -60,6 +60,11 @@ class GroupConsumerApplication : public Application {
   [[nodiscard]] const std::vector<std::string>& topics() const { return load_.topics; }
   // Why it is no member any more and does not try to become one; kNone while it is well.
   [[nodiscard]] client::ErrorCode group_error() const { return group_error_; }
+  // Whether it or its client commits offsets outside transactions.
+  [[nodiscard]] bool commits_offsets() const {
+    return transaction_history() == nullptr &&
+           (load_.auto_commit || load_.commits != GroupLoad::Commits::kAutomatic);
+  }
   // Whether it waits for records, and owes the group no commit.
   [[nodiscard]] bool idle() const { return task_ == Task::kPolling && !owes_commit(); }
   // The time between its last poll and the next one, as far as it is known; 0 while it polls.

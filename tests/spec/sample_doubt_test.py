@@ -50,6 +50,30 @@ class Doubts(unittest.TestCase):
                      clients=[load(300, keys=KEYS), member(count=3, commit='after processing')],
                      faults=[{'at': '10s', 'for': '40s', 'power loss': 'coordinator(g)'}])
 
+    def test_a_read_stall_that_outlasts_the_election(self):
+        topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
+        self.doubted(10, False, expect={'at most': {'seconds without reads': 15}}, duration='50s',
+                     topics=[topic], clients=[load(1000), {'consumer': {'assign': 't'}}],
+                     faults=[{'at': '5s', 'for': '25s', 'cut': {'from': 'broker(1)'}}])
+
+    def test_the_latency_of_a_record_that_its_consumer_cannot_fetch(self):
+        brief = {'request.timeout.ms': 3000, 'delivery.timeout.ms': 6000}
+        case = {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'duration': '50s',
+                'clients': [load(1000, config=brief), {'consumer': {'assign': 't'}}],
+                'faults': [{'at': '5s', 'for': '20s',
+                            'cut': {'from': 'clients', 'to': 'broker(1)'}}]}
+        self.doubted(10, False, expect={'at most': {'longest end-to-end latency': '12s'}}, **case)
+        generous = {'at most': {'longest end-to-end latency': '40s'}}
+        self.assertTrue(run('--sample', '10', expect=generous, **case)['as_expected'])
+
+    def test_the_lag_after_an_outage(self):
+        case = {'clients': [load(1000), member(commit='after processing')], 'duration': '30s',
+                'faults': [{'at': '5s', 'for': '10s', 'crash': 'leader(t-0)'}]}
+        seen = run('--sample', '20', **case)['counts']['greatest lag']
+        for limit, verdict in (seen + 3000, 'inconclusive'), (seen + 15000, 'pass'):
+            expect = {'at most': {'greatest lag': limit}}
+            self.assertEqual(run('--sample', '20', expect=expect, **case)['verdict'], verdict)
+
     def test_a_quota_that_only_headers_exceed(self):
         quota = {'client.id': '<default>', 'producer_byte_rate': '12KB/s'}
         self.doubted(20, False, expect=FAST, clients=[load(200, '30B', config={'linger.ms': 0})],

@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""Groups that read the same records again and again. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import COMMITTED, Case, copier, member, producer, run
+
+PHASES = [{'chaos': '60s'}, {'heal': 'all'}, {'quiesce': '60s'}]
+BURST = producer(rate='1000/s', records=100)
+
+
+def crashes(*times):
+    return [{'at': f'{at}s', 'crash': 'members(g)', 'for': '200ms'} for at in times]
+
+
+class LatePolls(Case):
+    def static_member(self, per_poll):
+        config = {'max.poll.interval.ms': 5000, 'fetch.min.bytes': 1000000,
+                  'fetch.max.wait.ms': 3000}
+        return run(clients=[BURST, member(static=True, start='5s', config=config,
+                                          processing={'per poll': per_poll})])
+
+    def test_a_static_member_that_never_commits_has_not_converged(self):
+        for per_poll in '5300ms', '9100ms', '13300ms':
+            result = self.static_member(per_poll)
+            self.assertEqual((result['verdict'], result['counts']['lag']), ('inconclusive', 100))
+        self.assertEqual(self.static_member('4s')['verdict'], 'pass')
+
+    def test_they_are_the_cause_of_a_copiers_failed_transactions(self):
+        for protocol in 'classic', 'consumer':
+            config = {'consumer config': {'max.poll.interval.ms': 5000, 'group.protocol': protocol}}
+            slow = copier(**{'from': 't'}, start='2s', processing={'per record': '100ms'}, **config)
+            result = run(topics=[{'name': 't'}, {'name': 'out'}], phases=PHASES,
+                         clients=[BURST, slow])
+            cause = result['availability']['without_commits'][0]['causes'][0]
+            self.assertEqual(cause.get('setting'), 'max.poll.interval.ms', cause)
+
+    def test_a_member_that_is_leaving_does_not_lack_an_offset(self):
+        late = member(config={'max.poll.interval.ms': 2000}, processing={'per poll': '3s'})
+        lost = fault(0, 'filter', {'api': 'LeaveGroup', 'silent': True}, 40)
+        result = run(clients=[producer(rate='10/s'), late], faults=[lost], phases=PHASES)
+        self.assertGreater(result['counts']['seconds without reads'], 20)
+        self.assertNotIn('auto.offset.reset', str(result))
+
+
+class CrashLoops(Case):
+    def commit_wait(self, faults, **more):
+        result = run(clients=[producer(rate='20/s'), member(static=True, **more)], faults=faults,
+                     phases=PHASES)
+        return result, result['counts']['seconds without offset commits']
+
+    def test_offsets_wait_from_the_first_restart_to_the_next_commit(self):
+        # The last process starts at 40.2 s, and commits 5 s later.
+        result, _ = self.commit_wait(crashes(*range(12, 41, 4)))
+        cause = self.wait(result, 'without_offset_commits', 32.5, 33.5, 'client down')
+        self.assertIn('keeps crashing', cause['text'])
+
+    def test_crashes_with_commits_between_them_are_no_loop(self):
+        self.assertEqual(self.commit_wait(crashes(12))[1], 0)
+        self.assertEqual(self.commit_wait(crashes(12, 20, 28, 36))[1], 0)
+
+    def test_a_member_that_never_commits_does_not_wait_to(self):
+        manual = {'enable.auto.commit': False}
+        self.assertEqual(self.commit_wait(crashes(12, 16, 20), config=manual)[1], 0)
+
+    def test_a_copier_whose_outputs_fail_commits_nothing(self):
+        def limit(at, most):
+            return fault(at, 'change config', {'topic': 'out', 'config': {'max.message.bytes': most}})
+        result = run(topics=[{'name': 'in'}, {'name': 'out'}], phases=PHASES,
+                     clients=[producer('in', rate='20/s'), copier(guarantee='at least once')],
+                     faults=[limit(10, 50), limit(30, 1000000)])
+        wait = result['availability']['without_offset_commits'][0]
+        self.assertAlmostEqual(wait['total_s'], 20, delta=1)
+        self.assertEqual(wait['causes'][0].get('error'), 'MESSAGE_TOO_LARGE')
+
+
+class SlowTransactions(Case):
+    def test_a_healthy_follower_is_not_blamed(self):
+        for per_record in '200ms', '300ms':
+            slow = copier(**{'from': 't'}, start='2s', processing={'per record': per_record})
+            result = run(topics=[{'name': 't'}, {'name': 'out'}], phases=PHASES,
+                         clients=[BURST, slow, {'consumer': {'assign': 'out', 'config': COMMITTED}}])
+            self.assertIn('open transaction', str(result['availability']['without_reads']))
+            self.assertNotIn('follower', str(result['availability']['without_reads']))
+
+
+if __name__ == '__main__':
+    unittest.main()
