@@ -168,6 +168,18 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     return std::nullopt;
   }
 
+  // A commit by name can reach the new topic of that name. That ends once the group has
+  // knowingly committed there.
+  static bool is_of_predecessor(const ClusterState& state, const GroupState& group,
+                                const PartitionState& records, Offset committed) {
+    if (group.find(records.ref)->acked) return false;
+    return std::ranges::any_of(group.partitions, [&](const GroupPartition& one) {
+      const PartitionState* former = state.find(one.ref);
+      return former != nullptr && former->deleted && one.ref.partition == records.ref.partition &&
+             former->promise.name == records.promise.name && committed <= readable_end(*former);
+    });
+  }
+
   void check_committed(const ClusterState& state, const ClusterState::At& at,
                        const note::OffsetCommitted& n, Findings& findings) {
     const GroupState& group = *state.groups().find(n.group);
@@ -180,6 +192,9 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     }
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
+    if (records != nullptr && n.offset > readable_end(*records) &&
+        is_of_predecessor(state, group, *records, n.offset))
+      kept_.emplace(n.group, n.partition, n.offset);
     if (records != nullptr && n.offset > readable_end(*records) &&
         !findings.excuse(kCommitsRise, beyond_end(n.group, *records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {

@@ -19,6 +19,7 @@ struct SourceLine {
 struct SourceDocument {
   int first_line = 1;
   std::string text;
+  std::string variables;  // of a shell script or a YAML list; their lines are empty in `text`
   std::vector<SourceLine> lines;  // that are neither empty nor comments
 };
 
@@ -35,7 +36,8 @@ std::vector<SourceDocument> documents_in(std::string_view text) {
       continue;
     }
     const bool variable = bare.starts_with("export SPRING_") || bare.starts_with("- SPRING_");
-    out.back().text.append(variable ? bare.substr(bare.find(' ')) : line) += '\n';
+    if (variable) out.back().variables.append(bare.substr(bare.find(' '))) += '\n';
+    out.back().text.append(variable ? "" : line) += '\n';
     const std::size_t indent = line.find_first_not_of(" \t");
     if (!bare.empty() && bare.front() != '#' && bare.front() != '!')
       out.back().lines.push_back({number, indent, bare, line.find('\t') < indent});
@@ -98,7 +100,9 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
       notes.add(Notes::Kind::kLeftOut,
                 "documents for Spring profiles; to import one, remove its on-profile line");
     } else {
-      for (const auto& entry : read.value()) out.push_back({entry.name, unquoted(entry.value)});
+      for (const Entries& entries : {read.value(), flat_entries(document.variables)}) {
+        for (const auto& entry : entries) out.push_back({entry.name, unquoted(entry.value)});
+      }
     }
   }
   return out;

@@ -32,7 +32,7 @@ struct ClientFile {
 [[nodiscard]] Result<Entries> logged_entries(std::string_view text);
 
 // Empty unless an entry begins with spring.kafka.
-[[nodiscard]] std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes);
+[[nodiscard]] std::optional<ClientFile> from_spring(Entries entries, Notes& notes);
 
 // Empty unless a name is librdkafka's alone, and none is the Java client's alone.
 [[nodiscard]] std::optional<Properties> from_librdkafka(const Entries& entries, Notes& notes);

@@ -29,6 +29,8 @@ constexpr std::pair<std::string_view, std::string_view> kSpringNames[] = {
     {"consumer.max-poll-interval", "max.poll.interval.ms"},
     {"consumer.max-poll-records", "max.poll.records"}};
 
+bool is_variable(std::string_view name) { return name.starts_with("SPRING_"); }
+
 std::string without_any(std::string_view text, std::string_view characters) {
   std::string out;
   for (const std::string_view part : split(text, characters)) out += part;
@@ -38,7 +40,7 @@ std::string without_any(std::string_view text, std::string_view characters) {
 // "properties[linger.ms]" and SPRING_KAFKA_PROPERTIES_LINGER_MS in lower case, with dots.
 std::string dotted_name(std::string_view name) {
   std::string out;
-  for (const std::string_view part : split(name, name.starts_with("SPRING_") ? "_" : ".[]"))
+  for (const std::string_view part : split(name, is_variable(name) ? "_" : ".[]"))
     out += (out.empty() ? "" : ".") + lower_case(part);
   return out;
 }
@@ -114,7 +116,9 @@ struct SpringSection {
 
 }  // namespace
 
-std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes) {
+std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
+  // Environment variables override the files.
+  std::ranges::stable_partition(entries, [](const auto& one) { return !is_variable(one.name); });
   Properties all;
   for (const live::PropertyLine& entry : entries) all[relaxed(entry.name)] = entry.value;
   std::map<std::string, SpringSection> sections;
@@ -129,7 +133,7 @@ std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes) {
     std::string kind = name.substr(0, name.find('.') + 1);
     if (kind != "producer." && kind != "consumer.") kind.clear();
     SpringSection& section = sections[kind];
-    std::string java = java_name_of(name, entry.name.starts_with("SPRING_") ? "-." : "-_");
+    std::string java = java_name_of(name, is_variable(entry.name) ? "-." : "-_");
     if (const std::string prefix = kind + "properties."; name.starts_with(prefix)) {
       java = name.substr(prefix.size());
       section.properties[java] = expanded(entry.value, java, all, notes);

@@ -215,14 +215,18 @@ std::string TopicLines::add_topic() {
   if (factor < 1 || factor > 32) return "ReplicationFactor must be a number from 1 to 32";
   facts_.identify(topic_, value(Label::kTopicId));
   TopicFacts& topic = facts_.topics[topic_];
-  if (topic.described_partitions > 0 && topic.described_partitions != partitions)
+  const bool again = topic.described_partitions > 0;
+  if (again && topic.described_partitions != partitions)
     facts_.notes.add(Notes::Kind::kAssumed, "of several partition counts, the greatest holds",
                      topic_);
   topic.partitions = std::max(topic.partitions, partitions);
   topic.described_partitions = std::max(topic.described_partitions, partitions);
   topic.replication_factor = factor;
-  topic.config = usable_configs(scenario::ConfigKind::kTopic, configs_in(value(Label::kConfigs)),
-                                facts_.notes);
+  auto config = usable_configs(scenario::ConfigKind::kTopic, configs_in(value(Label::kConfigs)),
+                               facts_.notes);
+  if (again && config != topic.config)
+    facts_.notes.add(Notes::Kind::kAssumed, "of several lists of configs, the last holds", topic_);
+  topic.config = std::move(config);
   if (value(Label::kDeleted).starts_with("true"))
     facts_.notes.add(Notes::Kind::kAssumed, "topics that are marked for deletion stay", topic_);
   found_ = true;

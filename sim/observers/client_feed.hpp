@@ -80,6 +80,7 @@ class ClientFeed {
     Offset to;
     Instant since;
     bool read_again = false;
+    bool waits = false;  // it has gone back a second time
   };
 
   void on_server_note(const Scene& scene, NodeIndex node, const Note& note);

@@ -87,10 +87,13 @@ void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
   const auto [at, first] = rewinds_.try_emplace({*client.reader, reset.partition});
   Rewind& rewind = at->second;
   const auto waiter = history_.commit_waiters().find(committer(node));
-  const bool committed =
-      waiter != history_.commit_waiters().end() && waiter->second.last_success() > rewind.since;
-  if (first || committed || rewind.to != reset.to) rewind = {reset.to, now};
+  // A commit that it has tried since then has its own wait.
+  const bool tried = waiter != history_.commit_waiters().end() &&
+                     (waiter->second.last_success() > rewind.since ||
+                      (!rewind.waits && waiter->second.waited_after(rewind.since)));
+  if (first || tried || rewind.to != reset.to) rewind = {reset.to, now};
   if (!std::exchange(rewind.read_again, false)) return;
+  rewind.waits = true;
   commit_waiter(node).failed(rewind.since, now);
   if (client.ended > rewind.since) crash_loops_.insert(node);
 }

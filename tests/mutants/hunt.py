@@ -5,6 +5,7 @@ import argparse
 import json
 import os
 import re
+import resource
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -39,14 +40,15 @@ def run(program: str, scenario: Path, seed: int, bug: int) -> Run:
     return Run(scenario, seed, done.returncode == 0, failure, report.get("events", 0), reached)
 
 
-def hunt(program: str, healthy: list[Run], bug: int) -> tuple[bool, str]:
+def hunt(program: str, healthy: list[Run], bug: int, seed_cost: float) -> tuple[bool, str]:
     # Any other seed runs as it does without the bug.
     reaching = sorted((one for one in healthy if bug in one.reached),
                       key=lambda one: (one.seed, one.events))
     for one in reaching:
         failure = run(program, one.scenario, one.seed, bug).failure
         if failure:
-            return True, f"{failure} in {one.scenario.stem}, seed {one.seed}"
+            where = f"{one.scenario.stem}, seed {one.seed}"
+            return True, f"{failure} in {where}, within {one.seed * seed_cost:.0f} s"
     return False, f"missed; {len(reaching)} seeds reach it"
 
 
@@ -69,7 +71,10 @@ def main() -> int:
         for one in healthy:
             if not one.as_expected:
                 sys.exit(f"seed {one.seed} of {one.scenario.stem} is not as expected without a bug")
-        results = pool.map(lambda bug: hunt(options.program, healthy, bug), bugs)
+        # The processor time of one seed of all scenarios.
+        usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+        seed_cost = (usage.ru_utime + usage.ru_stime) / options.seeds
+        results = pool.map(lambda bug: hunt(options.program, healthy, bug, seed_cost), bugs)
         for bug, (found, text) in zip(bugs, results, strict=True):
             caught += found
             print(f"{bug}  {changes[bug]}: {text}", flush=True)

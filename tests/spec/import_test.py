@@ -581,11 +581,22 @@ class Import(unittest.TestCase):
         self.refused('16 MiB', CLEAN, clients=['a0: &a0 1\n' + doubling])
         self.refused('no config of a Kafka client', CLEAN, clients=['app:\n  acks: 1\n'])
 
+    def test_a_topic_with_two_lists_of_configs_has_a_note(self):
+        def described(least):
+            return (f'Topic: t\tPartitionCount: 1\tReplicationFactor: 2\t'
+                    f'Configs: min.insync.replicas={least}\n'
+                    '\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\n')
+        for second in 1, 2:
+            self.imported(described(2) + described(second))
+            self.assertEqual('lists of configs' in self.notes, second != 2)
+
     def test_acks_is_read_however_it_is_typed(self):
         group = 'group.id=billing'
         for text in (
             'export SPRING_KAFKA_PRODUCER_ACKS=1\n',
             '- SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'services:\n  app:\n    environment:\n      - SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'SPRING_KAFKA_PRODUCER_ACKS=1\nspring.kafka.producer.acks=0\n',
             'myAcks: 1_\nspring.kafka:\n producer.acks: ${my-acks:0}\n',
             'spring: {kafka: {producer: {acks: "1"}}}',
             'version: @project.version@\nspring.kafka:\n producer.acks: 1\n',
