@@ -15,7 +15,7 @@ constexpr std::uint64_t kEventsAnyway = 200'000;
 
 std::string after_more_time(const Run& run) {
   Run longer(run);
-  longer.prolong(patience_of(run.world()));
+  longer.prolong(patience_of(run.world(), run.driver().plan().model));
   const std::uint64_t events = run.world().events();
   const std::uint64_t last = events + std::max(events, kEventsAnyway);
   while (longer.world().events() < last && longer.step()) {

@@ -431,6 +431,9 @@ Cause Blame::of_transaction(NodeIndex producer) const {
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
   if (made.last_error() == ErrorCode::kNone && !timed_out)
     return loops && cause.why != Why::kRefused ? Cause{Why::kCrashLoop, producer} : cause;
+  // Its calls time out because of this error.
+  if (cause.why == Why::kRefused && made.last_error() == ErrorCode::kRequestTimedOut && !timed_out)
+    return cause;
   Cause refusal{Why::kRefused, {}, {}, made.last_error()};
   if (refusal.error == ErrorCode::kInvalidProducerIdMapping &&
       clues_.expired_ids.contains(transaction_ref(made.transactional_id())) &&

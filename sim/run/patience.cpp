@@ -5,6 +5,7 @@
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/workload/relay_application.hpp"
 
 namespace logarium::run {
@@ -15,7 +16,11 @@ bool has_deadline(const scenario::Model& model) {
   });
 }
 
-Duration patience_of(const world::World& world) {
+Duration patience_of(const world::World& world, const scenario::Model& model) {
+  // A classic group's leader retries its commit for a deleted topic, and then the other members do.
+  const bool deletes = std::ranges::any_of(model.faults, [](const scenario::Fault& fault) {
+    return fault.action.as<scenario::faults::DeleteTopic>() != nullptr;
+  });
   std::int64_t longest_ms = 0;
   for (std::uint32_t i = 0; i < world.size(); ++i) {
     const auto* node = dynamic_cast<const client::ClientNode*>(world.node(world::NodeIndex(i)));
@@ -32,8 +37,9 @@ Duration patience_of(const world::World& world) {
            transactional ? producer->transaction_timeout_ms : 0});
     }
     if (const auto* consumer = std::get_if<ConsumerConfig>(&node->setup()->config)) {
-      const std::int64_t member_ms =
-          checkers::longest_session(world, *consumer).whole_ms() + consumer->max_poll_interval_ms;
+      const std::int64_t polls = deletes && !consumer->has_newer_protocol() ? 2 : 1;
+      const std::int64_t member_ms = checkers::longest_session(world, *consumer).whole_ms() +
+                                     polls * consumer->max_poll_interval_ms;
       longest_ms = std::max({longest_ms, consumer->client.metadata_max_age_ms,
                              consumer->group_id.empty() ? 0 : member_ms});
     }

@@ -217,7 +217,8 @@ bool Run::extend() {
   if (state.awaited.empty() &&
       RestWatch(state.rest).look(state.world, state.driver, state.suite.state(), history()))
     return false;
-  state.driver.prolong(std::max(patience_of(state.world), state.patience_min));
+  state.driver.prolong(
+      std::max(patience_of(state.world, state.driver.plan().model), state.patience_min));
   state.events_max = events_allowed(state.world.events());
   return true;
 }

@@ -162,7 +162,8 @@ void SitesRun::look() {
   // Mirrors stop when the first site ends, so all sites wait equally long.
   Duration patience;
   for (const Site& site : sites_)
-    patience = std::max(patience, run::patience_of(site.run().world()));
+    patience =
+        std::max(patience, run::patience_of(site.run().world(), site.run().driver().plan().model));
   for (Site& site : sites_) {
     site.run().wait_for(missing);
     site.run().raise_patience(patience);

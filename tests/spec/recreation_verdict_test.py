@@ -147,6 +147,21 @@ class DeletedForGood(Case):
             self.assertAlmostEqual(wait['total_s'], 2 * seconds, delta=4)
             self.assertEqual(wait['causes'][0]['error'], UNKNOWN)
 
+    def test_a_run_outlasts_that_with_the_default_interval(self):
+        result = self.deleted('classic', 300)
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertAlmostEqual(result['counts']['seconds without reads'], 600, delta=6)
+
+    def test_the_timeouts_of_a_copier_are_not_the_cause(self):
+        for version in 1, 2:
+            result = run(cluster={'config': {'logarium.transaction.version': version}},
+                         topics=[{'name': 'in'}, {'name': 'out'}],
+                         clients=[producer('in', rate='5/s'), copier()],
+                         faults=[fault(8, 'delete topic', 'out')],
+                         phases=[{'chaos': '30s'}, {'heal': 'all'}, {'quiesce': '150s'}])
+            for cause in result['availability']['without_commits'][0]['causes']:
+                self.assertIn('UNKNOWN_TOPIC', cause['error'])
+
     def test_a_member_of_kip_848_does_not(self):
         self.assertLess(self.deleted('consumer', 20)['counts']['seconds without reads'], 7)
 
