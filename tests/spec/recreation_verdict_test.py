@@ -159,8 +159,9 @@ class DeletedForGood(Case):
                          clients=[producer('in', rate='5/s'), copier()],
                          faults=[fault(8, 'delete topic', 'out')],
                          phases=[{'chaos': '30s'}, {'heal': 'all'}, {'quiesce': '150s'}])
-            for cause in result['availability']['without_commits'][0]['causes']:
-                self.assertIn('UNKNOWN_TOPIC', cause['error'])
+            causes = result['availability']['without_commits'][0]['causes']
+            named = sum(one['lasted_s'] for one in causes if 'UNKNOWN_TOPIC' in one['why'])
+            self.assertAlmostEqual(named, 172, delta=2)
 
     def test_a_member_of_kip_848_does_not(self):
         self.assertLess(self.deleted('consumer', 20)['counts']['seconds without reads'], 7)
