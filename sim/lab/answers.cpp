@@ -172,7 +172,7 @@ Json record_json(PartitionIndex partition, const protocol::RecordView& record, c
   put_bytes(line, "value", record.value);
   line["client"] = fate == nullptr ? Json() : Json(fate->last->client->id);
   line["outcome"] = fate == nullptr ? Json() : Json(fate->outcome());
-  line["appended"] = fate == nullptr ? 1 : (fate->stored + fate->sent() - 1) / fate->sent();
+  line["appended"] = fate == nullptr ? 1 : (fate->kept + fate->sent() - 1) / fate->sent();
   line["groups"] = Json::array();
   return line;
 }
@@ -235,7 +235,7 @@ std::string state_json(const Lab& lab) {
 }
 
 std::string records_json(const Lab& lab, const std::string& topic) {
-  const Fates fates(lab.run(), lab.ledger(), {topic}, Fates::DeletedTopics::kNotStored);
+  const Fates fates(lab.run(), lab.ledger(), {topic});
   struct Hidden {
     const char* transaction = nullptr;
     std::set<std::string> groups;  // that read uncommitted records
@@ -243,6 +243,7 @@ std::string records_json(const Lab& lab, const std::string& topic) {
   std::map<std::uint64_t, Hidden> hidden;  // by identity
   std::string out;
   fates.each_stored([&](const StoredRecord& stored) {
+    if (stored.deleted) return;
     if (!stored.visible) {
       const auto outcome = lab.run().suite().state().transactions().outcome_at(
           stored.partition, stored.record.offset);
@@ -262,7 +263,7 @@ std::string records_json(const Lab& lab, const std::string& topic) {
     if (*attempt.topic != topic) continue;
     fates.each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
       const Fate* fate = fates.find(identity);
-      if (fate->last != &attempt || fate->stored >= fate->sent() || !listed.insert(identity).second)
+      if (fate->last != &attempt || fate->kept >= fate->sent() || !listed.insert(identity).second)
         return;
       Json line = record_json(attempt.partition.partition, record, fate);
       if (const auto why = hidden.find(identity); why != hidden.end()) {

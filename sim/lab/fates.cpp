@@ -120,7 +120,7 @@ const char* Fate::outcome() const {
 
 std::vector<const char*> Fate::unstored() const {
   std::vector<const char*> out;
-  std::int32_t left = stored;
+  std::int32_t left = kept;
   for (const auto& [records, name] : {std::pair{acked, "acked"},
                                       {unanswered, "acks=0"},
                                       {unknown, "unknown"},
@@ -131,9 +131,8 @@ std::vector<const char*> Fate::unstored() const {
   return out;
 }
 
-Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics,
-             DeletedTopics deleted)
-    : run_(run), ledger_(ledger), topics_(std::move(topics)), deleted_(deleted) {
+Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics)
+    : run_(run), ledger_(ledger), topics_(std::move(topics)) {
   gather_sent();
   if (fates_.empty()) return;
   count_stored();
@@ -433,7 +432,10 @@ bool Fates::split(const checkers::PartitionState& partition, const checkers::Log
 void Fates::count_stored() {
   each_stored([this](const StoredRecord& stored) {
     const Fate* fate = stored.visible ? find(stored.identity) : nullptr;
-    if (fate != nullptr) ++fates_[static_cast<std::size_t>(fate - fates_.data())].stored;
+    if (fate == nullptr) return;
+    Fate& own = fates_[static_cast<std::size_t>(fate - fates_.data())];
+    ++own.stored;
+    if (!stored.deleted) ++own.kept;
   });
   // An error does not say that nothing was stored.
   for (Fate& fate : fates_) {
@@ -454,12 +456,12 @@ const Fate* Fates::find(std::uint64_t identity) const {
 void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) const {
   const checkers::ClusterState& state = run_.suite().state();
   for (const auto& [ref, placed] : run_.history().partitions()) {
-    if (placed.deleted && deleted_ == DeletedTopics::kNotStored) continue;
     const std::string* topic = run_.driver().watch().name_of(ref.topic);
     const checkers::PartitionState* partition = state.find(ref);
     if (topic == nullptr || partition == nullptr) continue;
     if (metadata::is_internal(*topic) || !run::fits_any(topics_, *topic)) continue;
     const Offset held = run::end_of_copies(*partition);
+    const bool deleted = placed.deleted;
     for (const checkers::LogEntry& entry : partition->ghost) {
       std::optional<protocol::Batch> batch = ledger_.stored(*partition, entry);
       if (!batch || entry.base >= held) continue;
@@ -469,7 +471,7 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
       each_record(*std::move(batch), *topic, ref.partition,
                   [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
                     take({*topic, *partition, record, entry.leader_epoch,
-                          find(stamped) ? stamped : plain, visible});
+                          find(stamped) ? stamped : plain, visible, deleted});
                   });
     }
   }

@@ -40,7 +40,8 @@ struct StoredRecord {
   const protocol::RecordView& record;
   LeaderEpoch epoch;
   std::uint64_t identity = 0;
-  bool visible = true;  // to a reader with read_committed
+  bool visible = true;   // to a reader with read_committed
+  bool deleted = false;  // with its topic
 };
 
 // Of the records that look alike; mostly there is one.
@@ -48,7 +49,8 @@ struct Fate {
   std::uint64_t identity = 0;
   bool by_content = false;  // the identity leaves the timestamp out
   std::int32_t acked = 0, unknown = 0, failed = 0, unanswered = 0;
-  std::int32_t stored = 0;
+  std::int32_t stored = 0;  // also in topics that were deleted since
+  std::int32_t kept = 0;    // of those, in topics that exist
   std::int32_t copies = 0;  // acknowledged attempts without a producer id
   const Attempt* last = nullptr;
 
@@ -57,23 +59,20 @@ struct Fate {
   [[nodiscard]] std::int32_t sent() const { return acked + unknown + failed + unanswered; }
   // "acked", "unknown", "failed" or "acks=0".
   [[nodiscard]] const char* outcome() const;
-  // The same for each record that has no copy in the log.
+  // The same for each record that has no copy among those that are kept.
   [[nodiscard]] std::vector<const char*> unstored() const;
 };
 
 class Fates {
  public:
-  enum class DeletedTopics : std::uint8_t { kStored, kNotStored };  // how their records count
-
   // Of the topics that fit. REQUIRES: run and ledger outlive it, and do not change meanwhile.
-  Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics,
-        DeletedTopics deleted = DeletedTopics::kStored);
+  Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics);
 
   // By identity.
   [[nodiscard]] const std::vector<Fate>& all() const { return fates_; }
   // Null when no real client sent it.
   [[nodiscard]] const Fate* find(std::uint64_t identity) const;
-  // Committed records, by partition and offset.
+  // Committed records, by partition and offset, also those of deleted topics.
   void each_stored(const std::function<void(const StoredRecord&)>& take) const;
   // The records of an attempt, with their identities.
   void each_sent(const Attempt& attempt,
@@ -127,7 +126,6 @@ class Fates {
   const run::Run& run_;
   const Ledger& ledger_;
   std::vector<std::string> topics_;
-  DeletedTopics deleted_;
   std::vector<Fate> fates_;
   std::vector<Record> records_;               // by identity
   std::set<std::uint64_t> with_lost_copy_;    // identities

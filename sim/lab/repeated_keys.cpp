@@ -21,9 +21,9 @@ struct RecordsOfKey {
 std::map<std::string, RecordsOfKey> records_by_key(const run::Run& run, const Ledger& ledger,
                                                    const std::vector<std::string>& topics) {
   std::map<std::string, RecordsOfKey> out;
-  const Fates fates(run, ledger, topics, Fates::DeletedTopics::kNotStored);
+  const Fates fates(run, ledger, topics);
   fates.each_stored([&out](const StoredRecord& stored) {
-    if (!stored.visible || !stored.record.key) return;
+    if (stored.deleted || !stored.visible || !stored.record.key) return;
     RecordsOfKey& own = out[std::string(text_of(*stored.record.key))];
     own.values.push_back(stored.record.value ? hash_bytes(*stored.record.value) : 0);
     own.partitions.insert(stored.partition.ref);
