@@ -11,6 +11,7 @@
 #include "sim/judge/impact.hpp"
 #include "sim/lab/clients.hpp"
 #include "sim/lab/standing.hpp"
+#include "sim/observers/read_back.hpp"
 
 namespace logarium::lab {
 
@@ -24,7 +25,7 @@ void ReadDoubts::line_closed(Ledger::Line line) {
   const Instant now = run_.world().now();
   if (const auto leave = leaves_.extract(line);
       leave && now - leave.mapped().second <= history::kStall)
-    --polling_.at(leave.mapped().first).hangs;
+    polling_.at(leave.mapped().first).hangs.erase(leave.mapped().second);
   for (auto& [source, lines] : positions_) {
     if (const auto own = lines.extract(line))
       raise(overtaken_, {source.client, source.partition}, own.mapped().behind_at(now));
@@ -62,7 +63,26 @@ void ReadDoubts::leaves(Ledger::Line line, NodeIndex client, history::ReaderId g
   if (own.may_hang.empty()) return;
   if (own.may_hang.back().from > run_.world().now()) return own.may_hang.pop_back();
   if (lag_of(run_, run_.history().readers()[group].group).value_or(0) == 0) return;
-  if (leaves_.try_emplace(line, Member{client, group}, run_.world().now()).second) ++own.hangs;
+  const Instant now = run_.world().now();
+  if (leaves_.try_emplace(line, Member{client, group}, now).second)
+    own.hangs[now] = uncommitted_since(group, now - own.interval);
+}
+
+std::map<PartitionRef, Duration> ReadDoubts::uncommitted_since(history::ReaderId group,
+                                                               Instant from) const {
+  const history::History& history = run_.history();
+  std::map<PartitionRef, std::int64_t> lags =
+      run::lags_of(run_.suite().state(), history, nullptr, history.readers()[group].group);
+  std::map<PartitionRef, Duration> out;
+  for (const auto& [ref, partition] : history.partitions()) {
+    const history::Reading* reading = history.reading(group, ref);
+    if (reading == nullptr) continue;
+    const Instant until = std::min(run_.world().now(), partition.deleted_at);
+    const bool lags_behind =
+        partition.deleted ? reading->last_commit < partition.end : lags[ref] > 0;
+    if (lags_behind && until > from) out[ref] = until - from;
+  }
+  return out;
 }
 
 void ReadDoubts::closed(NodeIndex client, history::ReaderId group) {
@@ -98,10 +118,14 @@ void ReadDoubts::add_hang(const Member& member, const Polling& polling,
   for (const auto& [ref, partition] : run_.history().partitions()) {
     if (!partition.readings.contains(reader) || !evidence.covers(partition.topic)) continue;
     const Duration unread = unread_in(reader, ref, polling.may_hang);
+    Duration before;
+    for (const auto& [at, waits] : polling.hangs) {
+      if (waits.contains(ref)) before = before + waits.at(ref);
+    }
     // A static member sends no request when it leaves.
-    const std::int64_t hangs = std::max<std::int64_t>(polling.hangs, unread.ns > 0 ? 1 : 0);
-    raise(times, {client, ref}, unread + polling.interval * hangs);
-    raise(as_member, {client, ref}, polling.interval * hangs);
+    if (unread.ns > 0) before = std::max(before, polling.interval);
+    raise(times, {client, ref}, unread + before);
+    raise(as_member, {client, ref}, before);
   }
   const std::string& group = run_.history().readers()[reader].group;
   for (const auto& [of, time] : times) {

@@ -74,7 +74,8 @@ class ReadDoubts {
     // When it was connected and may have been out of its group for not polling. The last may be
     // open.
     std::vector<history::Period> may_hang;
-    std::int64_t hangs = 0;  // it left with a lag, and did not close
+    // Whenever it left with a lag and did not close: for how long records may have waited by then.
+    std::map<Instant, std::map<PartitionRef, Duration>> hangs;
   };
   struct Position {
     Offset offset;
@@ -87,6 +88,9 @@ class ReadDoubts {
   // For how long within the periods the partition's records waited for a group without members.
   [[nodiscard]] Duration unread_in(history::ReaderId group, PartitionRef ref,
                                    const std::vector<history::Period>& periods) const;
+  // For how long since `from` the records that the group has not committed may have waited.
+  [[nodiscard]] std::map<PartitionRef, Duration> uncommitted_since(history::ReaderId group,
+                                                                   Instant from) const;
   void add_hang(const Member& member, const Polling& polling, run::Evidence& evidence) const;
   void add_death(history::ReaderId group, run::Evidence& evidence) const;
   void raise(ByTopic& longest, const Start& of, Duration time) const;
