@@ -409,6 +409,16 @@ void History::offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Off
   committed(reader, ref, offset);
 }
 
+bool History::give_up_lost_position(ReaderId reader, PartitionRef ref,
+                                    std::optional<Offset> stored) {
+  Reading& reading = partition_at(ref).readings.at(reader);
+  const Offset kept = std::max(reading.next, stored.value_or(reading.next));
+  if (reading.reached <= kept || reading.reached > std::max(reading.lost_end, reading.furthest))
+    return false;
+  reading.reached = kept;
+  return true;
+}
+
 void History::discovered(ReaderId reader, const std::string& topic, Instant since) {
   const std::vector<PartitionRef>& refs = partitions_of(topic);
   if (refs.empty() || partition_at(refs.front()).created <= since) return;

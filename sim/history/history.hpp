@@ -304,6 +304,10 @@ class History {
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
   // A tool has committed for it. Unread records below `log_start` were out of range already.
   void offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Offset log_start);
+  // No consumer holds its position any more, and its group has only the offset `stored`. If that
+  // position came from records that the log has lost, it passes none of their replacements beyond
+  // that offset. Returns whether this moves it back.
+  bool give_up_lost_position(ReaderId reader, PartitionRef ref, std::optional<Offset> stored);
   // It has learned of the topic only now. If that was created after `since`, it should get all
   // records.
   void discovered(ReaderId reader, const std::string& topic, Instant since);

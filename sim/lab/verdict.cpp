@@ -216,7 +216,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   run::Run copy = lab.run();
   const Fates fates(lab.run(), lab.ledger(), judging.topics);
   fates.add_writes_to(copy.clients().history());
-  const WireReads reads = lab.feed().reads().with_unconfirmed_commits(copy.clients().history());
+  const WireReads reads = lab.feed().reads().with_stored_offsets(copy.clients().history());
   run::Evidence evidence = evidence_of(lab, judging, fates);
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);

@@ -415,6 +415,7 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
       std::max(sought.at(reader.group), connected_since_.at(client.node)) <
           history().partitions().at(ref).created)
     awaited_[{id, ref}] = client.node;
+  if (!first && hint.committed && *hint.committed < Offset(0)) start_without_offset(id, ref);
   if (hint.resumes_at(to)) reader.resumed = hint.group;
   // The other readers of its group answer for the records that they have passed.
   const Offset passed = std::min(to, read_by_peers(id, ref));

@@ -53,10 +53,10 @@ class WireReads {
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
-  // A copy for a verdict. It has added to `history` the commits that a coordinator has stored,
-  // although their client got an error or no response.
+  // A copy for a verdict. It has brought `history` in line with the offsets that coordinators have:
+  // they may have stored a commit whose client got an error or no response, or lost one.
   // REQUIRES: `history` is a copy of the run's, and outlives the result.
-  [[nodiscard]] WireReads with_unconfirmed_commits(history::History& history) const;
+  [[nodiscard]] WireReads with_stored_offsets(history::History& history) const;
   // Records that came later than a commit beyond them, and that the group has not got.
   void add_commits_beyond_end(run::Evidence& evidence) const;
   // Records that a member passed, of a topic that was created while it may have waited for that.
@@ -178,6 +178,9 @@ class WireReads {
   void cover_predecessors(history::ReaderId reader, PartitionRef ref, Offset from, Offset to);
   void begin_without_fetch(history::ReaderId reader, PartitionRef ref, Offset commit);
   void store(const Commit& commit);
+  // Whether a real consumer had the reader's position, and its connection is closed.
+  [[nodiscard]] bool is_gone(history::ReaderId reader, PartitionRef ref) const;
+  void start_without_offset(history::ReaderId reader, PartitionRef ref);
   // The group is seen to have this offset.
   void confirm(const std::string& group, PartitionRef ref, Offset offset);
   template <class Request, class Response>

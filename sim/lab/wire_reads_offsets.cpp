@@ -33,6 +33,13 @@ bool may_be_tool(const Request& request) {
   return std::is_same_v<Request, protocol::OffsetCommitRequest> && generation_in(request) < 0;
 }
 
+// Null if the group has had nothing to do with the partition.
+const checkers::GroupPartition* stored_for(const run::Run& run, const std::string& group,
+                                           PartitionRef ref) {
+  const checkers::GroupState* state = run.suite().state().groups().find(group_ref(group));
+  return state == nullptr ? nullptr : state->find(ref);
+}
+
 }  // namespace
 
 template <class Topics>
@@ -246,14 +253,39 @@ void WireReads::confirm(const std::string& group, PartitionRef ref, Offset offse
   if (const auto sent = unconfirmed_[{group, ref}].extract(offset)) store(sent.mapped());
 }
 
-WireReads WireReads::with_unconfirmed_commits(history::History& history) const {
+// Its predecessor's position and commit may have been lost together with their records.
+void WireReads::start_without_offset(history::ReaderId reader, PartitionRef ref) {
+  if (!history().give_up_lost_position(reader, ref, std::nullopt)) return;
+  if (const auto last = commits_.find({history().readers()[reader].group, ref});
+      last != commits_.end())
+    last->second = std::min(last->second, history().reading(reader, ref)->reached);
+}
+
+bool WireReads::is_gone(history::ReaderId reader, PartitionRef ref) const {
+  const auto is_simulated = [this](history::ClientId client) {
+    return run_.world().application(NodeIndex(client)) != nullptr;
+  };
+  const auto has_it = [&](const auto& line) {
+    return line.second.contains(ref) && std::ranges::count(line.second.at(ref).readers, reader) > 0;
+  };
+  return std::ranges::none_of(history_->readers()[reader].clients, is_simulated) &&
+         std::ranges::none_of(fetches_, has_it);
+}
+
+WireReads WireReads::with_stored_offsets(history::History& history) const {
   WireReads copy = *this;
   copy.history_ = &history;
   for (const auto& [key, commits] : unconfirmed_) {
-    const checkers::GroupState* group = run_.suite().state().groups().find(group_ref(key.first));
-    const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(key.second);
+    const checkers::GroupPartition* stored = stored_for(run_, key.first, key.second);
     if (stored != nullptr && stored->last_written)
       copy.confirm(key.first, key.second, stored->last_written->offset);
+  }
+  for (const auto& [ref, partition] : history.partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      if (!partition.truncated || !is_gone(id, ref)) continue;
+      const checkers::GroupPartition* stored = stored_for(run_, history.readers()[id].group, ref);
+      history.give_up_lost_position(id, ref, stored ? stored->committed() : std::nullopt);
+    }
   }
   return copy;
 }
