@@ -213,12 +213,29 @@ Instant Ledger::closed_right_after(const Attempt& attempt) const {
   return closed.by_us && closed.at - attempt.ended <= kUnreadFor ? closed.at : kNever;
 }
 
+// Tests often write the same records to both topics, so only their timestamps differ.
+PartitionRef Ledger::origin_of(PartitionRef named, const protocol::Batch& batch) const {
+  const auto& partitions = run_.history().partitions();
+  if (!partitions.contains(named) || !partitions.at(named).predecessor) return named;
+  for (std::optional one = named; one; one = partitions.at(*one).predecessor) {
+    const checkers::LogEntries& log = run_.suite().state().find(*one)->ghost;
+    const std::size_t at = checkers::entry_at(log, batch.base_offset);
+    if (at == log.size() || log[at].content != batch.content()) continue;
+    const auto own = written_.find({*one, batch.base_offset, batch.partition_leader_epoch});
+    if (own == written_.end() ? log[at].leader_epoch == batch.partition_leader_epoch
+                              : own->second.max_timestamp == batch.max_timestamp)
+      return *one;
+  }
+  return named;
+}
+
 void Ledger::deliver(const Client& client, const protocol::FetchResponse& response) {
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
       if (!partition.records || partition.records->empty()) continue;
-      const PartitionRef ref{id_of(topic.topic, topic.topic_id),
-                             PartitionIndex(partition.partition_index)};
+      const PartitionRef ref =
+          origin_of({id_of(topic.topic, topic.topic_id), PartitionIndex(partition.partition_index)},
+                    partition.records->front());
       reads_.try_emplace({client.node, ref}, run_.world().now());
       for (const protocol::Batch& batch : *partition.records) {
         if (!batch.readable() || batch.is_control()) continue;

@@ -97,6 +97,9 @@ class Ledger {
   // Of an entry of the partition's committed log; empty when nobody has it any more.
   [[nodiscard]] std::optional<protocol::Batch> stored(const checkers::PartitionState& partition,
                                                       const checkers::LogEntry& entry) const;
+  // The partition that a fetched batch came from. A response that names its topic may arrive after
+  // that was re-created, so this may be a predecessor of the partition that has the name now.
+  [[nodiscard]] PartitionRef origin_of(PartitionRef named, const protocol::Batch& batch) const;
   [[nodiscard]] const Reads& reads() const { return reads_; }
   [[nodiscard]] const Fetched& fetched() const { return fetched_; }
 

@@ -132,7 +132,7 @@ class WireFeed final : public run::RealClients {
   run::Run& run_;
   const Ledger& ledger_;
   WireTimestamps timestamps_{run_};
-  WireReads reads_{run_, timestamps_};
+  WireReads reads_{run_, ledger_, timestamps_};
   WireCommits commits_{run_, timestamps_};
   std::map<NodeIndex, Peer> peers_;
   // Times in doubt that are over: without a connection, and for what timestamps leave open.

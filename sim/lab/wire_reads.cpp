@@ -84,7 +84,8 @@ void WireReads::closed(Ledger::Line line, const Client& client,
         fetching.error != protocol::ErrorCode::kNone && !history().partitions().at(ref).deleted;
     if (history().readers()[reader].joins || refused) continue;
     const auto goes_on = [&](const auto& other) {
-      return fetches(other.first, ref) == protocol::ErrorCode::kNone &&
+      return other.second.contains(ref) &&
+             fetches(other.first, ref) == protocol::ErrorCode::kNone &&
              other.second.at(ref).readers.front() == reader;
     };
     if (gives_up(ref) && std::ranges::none_of(fetches_, goes_on))
@@ -426,13 +427,14 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
 
 void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked) {
   Fetching& fetching = fetches_[line][ref];
-  const auto [broker, to, read_committed] = asked;
+  const auto [broker, to, read_committed, by_name] = asked;
   if (fetching.readers.empty()) resume_membership(client, ref, to);
   if (fetching.readers.empty() && is_new_to(client, ref)) doubts_.first_fetch(client.node, ref, to);
   bind(client, ref, fetching);
   fetching.current = true;
   fetching.broker = broker;
   fetching.read_committed = read_committed;
+  fetching.by_name = by_name;
   for (const history::ReaderId reader : readers_of(fetching)) {
     // Another of its connections may have given the partition up.
     if (!history().readers()[reader].joins) history().assigned(reader, ref, run_.world().now());
@@ -459,17 +461,25 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
   run_.clients().skip_invisible(run_.suite().state(), ref);
 }
 
-// A fetch session that names its topics goes on at the same offset in a re-created topic.
-void WireReads::inherit(Ledger::Line line, const Client& client, PartitionRef ref) {
-  const std::map<PartitionRef, Fetching>& own = fetches_[line];
-  if (own.contains(ref) && own.at(ref).asked >= Offset(0)) return;
-  auto former = history().partitions().at(ref).predecessor;
-  for (; former; former = history().partitions().at(*former).predecessor) {
-    const auto old = own.find(*former);
-    if (old == own.end() || old->second.asked < Offset(0)) continue;
-    return ask(line, client, ref,
-               {old->second.broker, old->second.asked, old->second.read_committed});
+std::optional<PartitionRef> WireReads::asked_as(Ledger::Line line, PartitionRef ref) const {
+  if (!fetches_.contains(line)) return std::nullopt;
+  const std::map<PartitionRef, Fetching>& own = fetches_.at(line);
+  for (std::optional one = ref; one; one = run_.history().partitions().at(*one).predecessor) {
+    const auto found = own.find(*one);
+    if (found == own.end() || found->second.asked < Offset(0)) continue;
+    return found->second.current && (one == ref || found->second.by_name) ? one : std::nullopt;
   }
+  return std::nullopt;
+}
+
+// An offset stays in force while its request is on its way, and in a fetch session. Meanwhile its
+// topic may be re-created, or the log may grow up to it.
+void WireReads::ask_again(Ledger::Line line, const Client& client, PartitionRef ref) {
+  const std::optional<PartitionRef> as = asked_as(line, ref);
+  if (!as) return;
+  const Fetching& last = fetches_[line].at(*as);
+  if (as != ref || last.beyond)
+    ask(line, client, ref, {last.broker, last.asked, last.read_committed, last.by_name});
 }
 
 void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
@@ -481,7 +491,9 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
   for (const auto& topic : request.forgotten_topics_data) {
     for (const std::int32_t index : topic.partitions) {
       const auto ref = known(topic.topic, topic.topic_id, index);
-      if (ref && own.contains(*ref)) own[*ref].current = false;
+      if (!ref) continue;
+      if (const auto asked = asked_as(line, *ref)) own[*asked].current = false;
+      if (own.contains(*ref)) own[*ref].current = false;
     }
   }
   for (const auto& topic : request.topics) {
@@ -489,8 +501,14 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       const auto ref = known(topic.topic, topic.topic_id, partition.partition);
       if (ref)
         ask(line, client, *ref,
-            {broker, Offset(partition.fetch_offset), request.isolation_level == 1});
+            {broker, Offset(partition.fetch_offset), request.isolation_level == 1,
+             !topic.topic.empty()});
     }
+  }
+  for (const auto& [ref, fetching] : own) {
+    const history::Partition& partition = history().partitions().at(ref);
+    if (fetching.current && (fetching.beyond || partition.deleted))
+      ask_again(line, client, history().newest({partition.topic, ref.partition}).value_or(ref));
   }
   for (auto& [ref, fetching] : own)
     fetching.rebalances = history().readers()[fetching.readers.front()].rebalances;
@@ -504,14 +522,16 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
   }
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
-      const auto ref = known(topic.topic, topic.topic_id, partition.partition_index);
+      auto ref = known(topic.topic, topic.topic_id, partition.partition_index);
       if (!ref) continue;
-      if (partition.error_code == protocol::ErrorCode::kNone) inherit(line, client, *ref);
+      const bool has_records = partition.records && !partition.records->empty();
+      if (has_records) ref = ledger_.origin_of(*ref, partition.records->front());
+      if (partition.error_code == protocol::ErrorCode::kNone) ask_again(line, client, *ref);
       Fetching& fetching = fetches_[line][*ref];
       if (fetching.readers.empty()) bind(client, *ref, fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
       if (fetching.error != protocol::ErrorCode::kNone) namesakes_.ended(line, *ref, false);
-      if (!partition.records || partition.records->empty()) continue;
+      if (!has_records) continue;
       for (const protocol::Batch& batch : *partition.records) {
         if (batch.readable()) deliver(line, client, *ref, batch);
       }
@@ -551,7 +571,8 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
 std::optional<protocol::ErrorCode> WireReads::fetches(Ledger::Line line, PartitionRef ref) const {
   const auto own = fetches_.find(line);
   if (own == fetches_.end()) return std::nullopt;
-  const auto found = own->second.find(ref);
+  auto found = own->second.find(ref);
+  if (found == own->second.end()) found = own->second.find(asked_as(line, ref).value_or(ref));
   if (found == own->second.end() || !found->second.current) return std::nullopt;
   return found->second.error;
 }

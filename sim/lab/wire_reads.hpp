@@ -26,9 +26,9 @@ namespace logarium::lab {
 
 class WireReads {
  public:
-  // REQUIRES: both outlive it.
-  WireReads(run::Run& run, const WireTimestamps& timestamps)
-      : run_(run), doubts_(run, timestamps) {}
+  // REQUIRES: all three outlive it.
+  WireReads(run::Run& run, const Ledger& ledger, const WireTimestamps& timestamps)
+      : run_(run), ledger_(ledger), doubts_(run, timestamps) {}
 
   void requested(Ledger::Line line, const Client& client, NodeIndex broker, const Message& request);
   void answered(Ledger::Line line, const Client& client, const Message& request,
@@ -82,12 +82,13 @@ class WireReads {
     bool read_committed = false;   // so its client drops the aborted records that it is sent
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
     NodeIndex broker = {};
-    bool beyond = false;  // `asked` was beyond the log, so it is no position yet
+    bool beyond = false;   // `asked` was beyond the log, so it is no position yet
+    bool by_name = false;  // so the same fetch goes on in a re-created topic
   };
   struct Asked {
     NodeIndex broker;
     Offset offset;
-    bool read_committed = false;
+    bool read_committed = false, by_name = false;
   };
   struct Membership {
     bool active = false;
@@ -152,7 +153,10 @@ class WireReads {
   [[nodiscard]] std::vector<history::ReaderId> readers_of(const Fetching& fetching) const;
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked);
-  void inherit(Ledger::Line line, const Client& client, PartitionRef ref);
+  // The partition for which the line last named the offset that it fetches in `ref`: that one, or a
+  // deleted one with its name. Empty if the line does not fetch it.
+  [[nodiscard]] std::optional<PartitionRef> asked_as(Ledger::Line line, PartitionRef ref) const;
+  void ask_again(Ledger::Line line, const Client& client, PartitionRef ref);
   void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
              const protocol::FetchRequest& request);
   // How far the other readers that commit for its group have come.
@@ -188,6 +192,7 @@ class WireReads {
   [[nodiscard]] history::ReaderId committer(const Commit& commit);
 
   run::Run& run_;
+  const Ledger& ledger_;
   history::History* history_ = &run_.clients().history();
   ReadDoubts doubts_;
   Namesakes namesakes_{run_};

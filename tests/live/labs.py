@@ -201,10 +201,10 @@ class Hand:
             return not wire.errors_in(told) & RETRIABLE and told
         return eventually(final, f'an answer to {api}')
 
-    def join(self, group='billing', subscription=b'', assignment=b''):
+    def join(self, group='billing', subscription=b'', assignment=b'', poll_interval_ms=600_000):
         """As the group's only member; returns what names it in requests."""
         told = self.ask_coordinator(
-            group, 'JoinGroup', 3, SessionTimeoutMs=600_000, RebalanceTimeoutMs=600_000,
+            group, 'JoinGroup', 3, SessionTimeoutMs=600_000, RebalanceTimeoutMs=poll_interval_ms,
             ProtocolType='consumer' if subscription else 'by hand',
             Protocols=[{'Name': 'alone', 'Metadata': subscription}])
         member = {'MemberId': told['MemberId'], 'GenerationId': told['GenerationId'],
