@@ -28,6 +28,8 @@ class ClientFeed {
   void on_event(const Scene& scene, const world::EventView& event);
   // Tells the history of the records and commits that are still waiting.
   void look(const Scene& scene);
+  // At the end of a run: a group without an owner of a truncated partition has only its offset.
+  void forget_lost_positions(const Scene& scene);
 
   [[nodiscard]] const history::History& history() const { return history_; }
   [[nodiscard]] history::History& history() { return history_; }

@@ -98,6 +98,23 @@ void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
   if (client.ended > rewind.since) crash_loops_.insert(node);
 }
 
+void ClientFeed::forget_lost_positions(const Scene& scene) {
+  const auto is_real = [&scene](history::ClientId client) {
+    return scene.world.application(NodeIndex(client)) == nullptr;
+  };
+  for (const auto& [ref, partition] : history_.partitions()) {
+    if (!partition.truncated) continue;
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = history_.readers()[id];
+      if (!reader.joins || std::ranges::any_of(reader.clients, is_real)) continue;
+      const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
+      const checkers::GroupPartition* own = group == nullptr ? nullptr : group->find(ref);
+      if (own != nullptr && own->owners.empty())
+        history_.give_up_lost_position(id, ref, own->committed());
+    }
+  }
+}
+
 std::vector<NodeIndex> ClientFeed::crashing() const {
   std::vector<NodeIndex> out = transactions_.crashing();
   out.insert(out.end(), crash_loops_.begin(), crash_loops_.end());

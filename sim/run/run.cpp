@@ -82,7 +82,7 @@ void Run::State::on_event(const world::EventView& event) {
     start_up_counts = suite.state().counts();
   }
   suite.on_event(world, event);
-  const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
+  const Scene scene = this->scene();
   const bool has_notes = !event.effects->notes.empty();
   if (has_notes || hindrances.watches_quotas()) hindrances.on_event(event);
   group_costs.on_event(world, suite.state(), event, subscribed);
@@ -95,7 +95,7 @@ void Run::State::on_event(const world::EventView& event) {
 }
 
 void Run::State::look_at_waits() {
-  const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
+  const Scene scene = this->scene();
   feed.look(scene);
   if (real != nullptr) real->look(feed.history());
   causes.look(scene, feed, real);
@@ -228,6 +228,7 @@ void Run::finish() {
   state.over = true;
   if (state.world.failure()) return;
   state.look_at_waits();
+  state.feed.forget_lost_positions(state.scene());
   bool at_rest = false;
   if (!state.driver.failure().empty()) {
     state.unrest = state.driver.failure();

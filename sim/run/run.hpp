@@ -106,6 +106,9 @@ class Run {
     State& operator=(State&&) = delete;
     ~State() override = default;
     void on_event(const world::EventView& event) override;
+    [[nodiscard]] Scene scene() const {
+      return {world, suite.state(), driver, group_costs, suite.quorum_lost()};
+    }
     void look_at_waits();
     void watch();
 

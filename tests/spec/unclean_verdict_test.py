@@ -46,6 +46,26 @@ class LostCommits(Case):
             self.assertGreaterEqual(result['counts']['greatest lag'], result['counts']['lag'])
 
 
+class LostPositions(Case):
+    """The member reads 4 s of records that only broker 1 has, and leaves. Then those are lost."""
+
+    def counts(self, offsets_on):
+        unsafe = {'min.insync.replicas': 1, **UNCLEAN}
+        topics = [{'name': 't', 'assignment': [[1, 2]], 'config': unsafe},
+                  {'name': '__consumer_offsets', 'assignment': [offsets_on], 'config': unsafe}]
+        faults = [{'at': at, kind: target} for at, kind, target in (
+            ('2s', 'crash', 'broker(2)'), ('2100ms', 'expire', 'broker(2)'),
+            ('6s', 'leave', 'members(g)'), ('8s', 'crash', 'broker(1)'),
+            ('8100ms', 'expire', 'broker(1)'), ('9s', 'restart', 'broker(2)'))]
+        return run(cluster={'config': {'group.initial.rebalance.delay.ms': 0}}, topics=topics,
+                   clients=[producer(rate='10/s'), member(commit='after processing')],
+                   faults=faults, duration='30s')['counts']
+
+    def test_their_replacements_are_skipped_only_if_the_commit_survives(self):
+        self.assertEqual(self.counts([1, 2])['skipped'], 0)
+        self.assertAlmostEqual(self.counts([3])['skipped'], 40, delta=1)
+
+
 def output(*arguments):
     return subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, check=False).stdout
 
