@@ -34,8 +34,8 @@ constexpr std::array kExcuses = {
     ExcuseRow{
         Excuse::kDeletedTopic, "deleted-topic",
         "R3 R9 R13 R16 R19 G1 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K3 K7", "The topic was deleted.",
-        "Its partitions, the transactions that were open there, the commit of a position that a "
-        "member kept from it, and a KIP-848 member's partition of that name until it is "
+        "Its partitions, the transactions that were open there, the commit of a position "
+        "from it and the next lower one, and a KIP-848 member's partition of that name until it is "
         "revoked. For K3 in a lab, the partitions of all topics that had its name.",
         "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",

@@ -168,18 +168,6 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     return std::nullopt;
   }
 
-  // A commit by name can reach the new topic of that name. That ends once the group has
-  // knowingly committed there.
-  static bool is_of_predecessor(const ClusterState& state, const GroupState& group,
-                                const PartitionState& records, Offset committed) {
-    if (group.find(records.ref)->acked) return false;
-    return std::ranges::any_of(group.partitions, [&](const GroupPartition& one) {
-      const PartitionState* former = state.find(one.ref);
-      return former != nullptr && former->deleted && one.ref.partition == records.ref.partition &&
-             former->promise.name == records.promise.name && committed <= readable_end(*former);
-    });
-  }
-
   void check_committed(const ClusterState& state, const ClusterState::At& at,
                        const note::OffsetCommitted& n, Findings& findings) {
     const GroupState& group = *state.groups().find(n.group);
@@ -192,9 +180,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     }
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
-    if (records != nullptr && n.offset > readable_end(*records) &&
-        is_of_predecessor(state, group, *records, n.offset))
-      kept_.emplace(n.group, n.partition, n.offset);
+    if (is_of_deleted_topic(state, n)) kept_.emplace(n.group, n.partition, n.offset);
     if (records != nullptr && n.offset > readable_end(*records) &&
         !findings.excuse(kCommitsRise, beyond_end(n.group, *records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {
@@ -229,11 +215,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     const bool overtaken =
         current && (came_late({}, n.partition.topic) ||
                     (records != nullptr && came_late(records->promise.name, {})));
-    if (findings.excuse(
-            kCommitsRise,
-            overtaken ? Excuse::kOvertakenCommit : forgotten(state, group, acked->event),
-            scope_of(state, group, at.event)))
-      return;
+    std::optional<Excuse> excuse = forgotten(state, group, acked->event);
+    if (overtaken) excuse = Excuse::kOvertakenCommit;
+    if (kept_.contains({n.group, n.partition, acked->offset})) excuse = Excuse::kDeletedTopic;
+    if (findings.excuse(kCommitsRise, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsRise, at, findings,
          {fmt::format("the committed offset of {} in {} went back without a reset", group.text(),
                       name_of(n.partition)),

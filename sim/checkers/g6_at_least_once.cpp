@@ -71,7 +71,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
 
   void hear(const ClusterState& state, const ClusterState::At& at,
             const note::OffsetCommitted& commit) {
-    moved_.hear(commit, at.event);
+    moved_.hear(state, commit, at.event);
     const PartitionState* records = state.find(commit.partition);
     if (records == nullptr || records->deleted) return;
     const Span span{records->whole_from(at.event), commit.offset};

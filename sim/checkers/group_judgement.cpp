@@ -85,6 +85,24 @@ bool reads_on_for_group(const ClusterState& state, NodeIndex node,
   return owner != nullptr && owner->began.value() >= 0;
 }
 
+bool is_of_deleted_topic(const ClusterState& state, const note::OffsetCommitted& commit) {
+  const GroupState* group = state.groups().find(commit.group);
+  const PartitionState* records = state.find(commit.partition);
+  const GroupPartition* own = group == nullptr ? nullptr : group->find(commit.partition);
+  if (own == nullptr || own->acked || records == nullptr) return false;
+  const auto has_reached = [&](const Reader& one) {
+    return one.next >= commit.offset && state.groups().group_of(one.node) == group;
+  };
+  const auto had_it = [&](const GroupPartition& one) {
+    const PartitionState* former = state.find(one.ref);
+    return former != nullptr && former != records && former->deleted &&
+           one.ref.partition == records->ref.partition &&
+           former->promise.name == records->promise.name && commit.offset <= former->ghost_end;
+  };
+  return std::ranges::none_of(records->readers, has_reached) &&
+         std::ranges::any_of(group->partitions, had_it);
+}
+
 const group::Shard* shard_of(const ServerStep& step, const std::string& group) {
   const replica::Partition* home = step.home(group::kOffsetsTopic, group);
   if (home == nullptr || step.server.groups() == nullptr) return nullptr;

@@ -45,6 +45,11 @@ namespace logarium::checkers {
 // The event in which the first of its members first started; 0 when that is not known.
 [[nodiscard]] std::uint64_t first_started(const ClusterState& state, GroupRef group);
 
+// Whether a commit by name has reached a re-created topic: the offset fits the deleted one, and the
+// group has neither come that far in the new one nor knowingly committed there.
+[[nodiscard]] bool is_of_deleted_topic(const ClusterState& state,
+                                       const note::OffsetCommitted& commit);
+
 // Whether a member begins where its group had committed: it skips nothing by that.
 [[nodiscard]] bool reads_on_for_group(const ClusterState& state, NodeIndex node,
                                       const note::PositionReset& reset);

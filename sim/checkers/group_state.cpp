@@ -247,9 +247,10 @@ void GroupStates::apply(const At& at, const note::PartitionAssigned& n) {
   GroupPartition& one = partition(n.group, n.partition);
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
   const auto& [lost_in, lost] = last_lost_;
-  const bool inherited = lost_in == at.event && lost.partition == n.partition.partition &&
-                         lost.topic != n.partition.topic &&
-                         (has_newer_protocol(at.node) || !group(n.group).classic);
+  const bool inherited =
+      lost_in == at.event && lost.partition == n.partition.partition &&
+      lost.topic != n.partition.topic &&
+      (has_newer_protocol(at.node) || !group(n.group).classic || group(n.group).newer);
   one.owners.push_back({at.node, n.generation, at.event, Offset(-1), inherited});
   remember(one.changes, at,
            fmt::format("was assigned the partition in generation {}", n.generation.value()));

@@ -38,7 +38,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
     if (const auto* commit = note.get_if<note::OffsetCommitted>())
-      return moved_.hear(*commit, at.event);
+      return moved_.hear(state, *commit, at.event);
     const auto& reset = note.get<note::PositionReset>();
     if (reads_on_for_group(state, at.node, reset)) return;
     Offset from = reset.from.value() < 0 ? read_before(state, at.node, reset) : reset.from;

@@ -94,14 +94,30 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     return config != nullptr && !config->group_id.empty() &&
            group_ref(config->group_id) == group.ref;
   }
+  struct Work {
+    Instant until{0};
+    bool late = false;  // it took longer than max.poll.interval.ms
+  };
+  static Work last_work_of(const world::World& world, NodeIndex node) {
+    const auto* member =
+        dynamic_cast<const workload::GroupConsumerApplication*>(world.application(node));
+    const ConsumerConfig* config = config_of(world, node);
+    if (member == nullptr || config == nullptr) return {};
+    const auto [from, to] = member->last_work();
+    return {world.now() - std::max(world.clock(node).monotonic - to, Duration{}),
+            to - from > milliseconds(config->max_poll_interval_ms)};
+  }
   // Each start of a process is one member at a time: with fewer starts than group.max.size there
-  // was room for all.
+  // was room for all. A static member that polls late returns as another one.
   static bool had_room(const ClusterState& state, const world::World& world,
                        const GroupState& group) {
     std::int64_t starts = 0;
     for (std::uint32_t i = 0; i < world.size(); ++i) {
       if (!belongs_to(state, world, group, NodeIndex(i))) continue;
       starts += state.node(NodeIndex(i)).incarnation.value();
+      if (last_work_of(world, NodeIndex(i)).late &&
+          !config_of(world, NodeIndex(i))->group_instance_id.empty())
+        ++starts;
     }
     return starts <= group_size_max(world);
   }
@@ -167,7 +183,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, std::max(next, Offset(0))) >= ledger.stable_end(*records))
         continue;
-      const Instant since = std::max({last_progress(c.group, partition), records->changed,
+      const Instant since = std::max({last_progress(c, partition), records->changed,
                                       last_written(*records), c.coordinated_since,
                                       partition.owners.empty() ? c.assignable_from : Instant{0}});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
@@ -207,16 +223,19 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     return std::nullopt;
   }
   // A consumer returns all that it has fetched from one partition before it turns to the next. With
-  // a slow application, that can take any time.
-  [[nodiscard]] Instant last_progress(const GroupState& group,
-                                      const GroupPartition& partition) const {
+  // a slow application, that can take any time, and one that polls late loses its partitions.
+  [[nodiscard]] Instant last_progress(const Case& c, const GroupPartition& partition) const {
     Instant last{0};
     const auto add = [&last](const Instant* at) {
       last = at == nullptr ? last : std::max(last, *at);
     };
-    if (const auto own = delivered_.find(group.ref); own != delivered_.end())
+    if (const auto own = delivered_.find(c.group.ref); own != delivered_.end())
       add(own->second.find(partition.ref));
     for (const Owner& owner : partition.owners) add(served_.find(owner.node.value()));
+    for (const NodeIndex node : c.members) {
+      const Work work = last_work_of(c.world, node);
+      if (work.late || partition.owner(node) != nullptr) add(&work.until);
+    }
     return last;
   }
   // Without a valid position its owner reports an error instead. The run does not converge then.

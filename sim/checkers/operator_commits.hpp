@@ -1,6 +1,7 @@
 #pragma once
 // OperatorCommits: the records that a consumer group was moved past by somebody who is no member,
-// such as a failover that commits translated offsets. Its members need not read them.
+// such as a failover that commits translated offsets, or by a late commit for a deleted topic of
+// the same name. Its members need not read them.
 
 #include <map>
 #include <vector>
@@ -16,8 +17,8 @@ class OperatorCommits {
     Offset from, to;  // from what the members had committed
   };
 
-  void hear(const note::OffsetCommitted& commit, std::uint64_t event);
-  // None for a group that commits in transactions, since those commits have no generation either.
+  void hear(const ClusterState& state, const note::OffsetCommitted& commit, std::uint64_t event);
+  // No operator's for a group that commits in transactions: those have no generation either.
   [[nodiscard]] std::vector<Move> of(const ClusterState& state, const world::World& world,
                                      GroupRef group, PartitionRef partition) const;
 
@@ -29,6 +30,7 @@ class OperatorCommits {
   };
   struct Partition {
     Offset by_members;
+    Offset inherited;  // the highest commit that was meant for a deleted topic
     std::uint64_t since = 0;
     std::vector<Reset> resets;
   };

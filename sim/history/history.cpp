@@ -502,11 +502,12 @@ const std::vector<PartitionRef>& History::destinations_of(const std::string& top
 Skip History::why_committed(ReaderId reader, PartitionRef ref, Offset offset) const {
   const Partition& partition = partitions_.at(ref);
   const Reading* old = partition.predecessor ? reading(reader, *partition.predecessor) : nullptr;
-  const bool stale =
-      old != nullptr && offset <= old->reached && partition.readings.at(reader).consumed.empty();
+  const Reading& own = partition.readings.at(reader);
+  const bool stale = old != nullptr && offset <= std::max(old->reached, old->furthest) &&
+                     (own.consumed.empty() || !own.committed);
   if (stale) return Skip::kDeletedTopic;
   // A client may commit the position that it had before the log was truncated.
-  const bool lost = offset <= partition.readings.at(reader).lost_end;
+  const bool lost = offset <= own.lost_end;
   return lost ? Skip::kTruncation : Skip::kCommittedEarly;
 }
 

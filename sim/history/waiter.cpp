@@ -31,6 +31,12 @@ void Waiter::succeeded(Instant since, Instant now) {
   succeeded_ = now;
 }
 
+void Waiter::waited(Period period) {
+  if (period.length() <= kStall) return;
+  while (!over_.empty() && over_.back().from >= period.from) over_.pop_back();
+  over_.push_back(period);
+}
+
 // After a pause without work, nothing shows that the failures before it still applied.
 void Waiter::end_pending() {
   if (pending_ && failing_ && pending_->from <= failing_->to + kStall) {

@@ -27,6 +27,8 @@ class Waiter {
   void waits(Instant since, Instant now);
   void failed(Instant since, Instant now);
   void succeeded(Instant since, Instant now);
+  // Some of its work has waited so long, whatever else succeeded meanwhile.
+  void waited(Period period);
   // The party is gone. What it waited for counts until it was last seen to wait.
   void stop();
   struct Interruption {

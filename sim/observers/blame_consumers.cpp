@@ -90,7 +90,9 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
       own != nullptr && own->group_error() != ErrorCode::kNone)
     return with_size_limit({Why::kMemberStopped, member, {}, own->group_error()}, member);
   const bool crashes = std::ranges::count(clues_.crashing, member) > 0;
-  if (crashes && !runs(member)) return {Why::kCrashLoop, member};
+  const Cause loop{crashes && clues_.ends.at(member).orderly ? Why::kRestartLoop : Why::kCrashLoop,
+                   member};
+  if (crashes && !runs(member)) return loop;
   Request request{member, {}};
   if (scene_.world.application(member) == nullptr) {
     request.blocker =
@@ -110,7 +112,7 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
         {Why::kRefused, {}, {}, refusal->second.error},
         stale_broker(member, home(group::kOffsetsTopic, group), refusal->second.wrong_broker));
   if (const auto late = is_vague(cause) ? late_polls_in(group) : std::nullopt) return *late;
-  if (crashes && cause.why == Why::kUnknown) return {Why::kCrashLoop, member};
+  if (crashes && cause.why == Why::kUnknown) return loop;
   if (const auto refusal = cause.why == Why::kUnknown ? refused_outputs(member) : std::nullopt)
     return *refusal;
   const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));

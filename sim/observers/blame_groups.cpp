@@ -230,7 +230,11 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (auto cause = delayed_assignment(scene_, *group, settings)) return *cause;
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;
-  if (initial && is_first_attempt(scene_.groups, group->ref)) return {Why::kFirstRebalance};
+  // Members that start together extend the delay once.
+  const bool usual = scene_.world.now() - group->changed <=
+                     milliseconds(2 * broker.group_initial_rebalance_delay_ms) + kUnusual;
+  if (initial && usual && is_first_attempt(scene_.groups, group->ref))
+    return {Why::kFirstRebalance};
   if (initial || (prepares && began_empty(scene_, *group))) {
     return {Why::kInitialDelay,
             {},

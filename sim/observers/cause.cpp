@@ -73,6 +73,7 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kClientDown, "client down", "{node} is down", kHides},
     {Why::kRestoring, "restoring", "{node} reads its balances from the log", kAdds},
     {Why::kCrashLoop, "client down", "{node} keeps crashing before it commits", kHides},
+    {Why::kRestartLoop, "client down", "{node} keeps being stopped before it commits", kHides},
     {Why::kRebalance, "group rebalancing", "the group is rebalancing", kAdds},
     {Why::kInitialDelay, "group rebalancing",
      "the group was empty, so its rebalance waits for more members", kAdds},

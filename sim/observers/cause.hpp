@@ -119,6 +119,7 @@ enum class Why : std::uint8_t {
   kSparseBatches,
   kTcpWindow,
   kCrashLoop,
+  kRestartLoop,
   kRestoring,
   kStoppedPolling,
 };

@@ -518,6 +518,10 @@ std::vector<CauseLog::Phase> CauseLog::phases(const Party& party,
       if (!out.empty()) out.back().to = phase->from;
       out.push_back({out.empty() ? period.from : phase->from, period.to, phase->cause});
     }
+    // Some waits for a commit show only as they end.
+    if (out.empty() && party.kind == Party::Kind::kOffsetCommit && phase != seen->end() &&
+        phase->from - period.to <= history::kStall)
+      out.push_back({period.from, period.to, phase->cause});
   }
   if (out.empty()) out.push_back({period.from, period.to, {}});
   return out;

@@ -77,12 +77,12 @@ class ClientFeed {
     bool add(workload::Uid uid);
   };
 
-  // A group has gone back to records that it had received, and has committed none of them since.
+  // A group has started over in a partition without committing what it had read there.
   struct Rewind {
     Offset to;
     Instant since;
-    bool read_again = false;
-    bool waits = false;  // it has gone back a second time
+    std::optional<NodeIndex> reader;  // the member that has got records since the last time
+    std::optional<NodeIndex> waiter;  // the last one that has not committed them either
   };
 
   void on_server_note(const Scene& scene, NodeIndex node, const Note& note);
@@ -103,6 +103,7 @@ class ClientFeed {
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
   void drop_auto_commit(NodeIndex node, Client& client, Instant now);
   void follow_rewind(const Scene& scene, NodeIndex node, const note::PositionReset& reset);
+  void end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now);
   void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   [[nodiscard]] history::Committer committer(NodeIndex member) const;

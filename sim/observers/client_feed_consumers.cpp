@@ -71,31 +71,52 @@ void ClientFeed::drop_auto_commit(NodeIndex node, Client& client, Instant now) {
   history_.offset_commit_failed(committer(node), protocol::ErrorCode::kUnknownMemberId, now, now);
 }
 
-// If a group goes back to the same offset twice, its offsets have waited since the first time,
-// although no commit was refused. A crash loop does that, and so does a copier whose outputs fail.
+// If a group starts over twice without committing what it had read, its offsets have waited since
+// the first time, although no commit was refused. A crash loop does that, and so does a copier
+// whose outputs fail.
 void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
                                const note::PositionReset& reset) {
   const Client& client = clients_[node.value()];
   const auto* member =
       dynamic_cast<const workload::GroupConsumerApplication*>(scene.world.application(node));
+  const history::Reading& reading = *history_.reading(*client.reader, reset.partition);
   const bool chosen =
       reset.cause == note::ResetCause::kNoPosition || reset.cause == note::ResetCause::kSeek;
   if (!chosen || member == nullptr || !member->commits_offsets() ||
-      reset.to >= history_.reading(*client.reader, reset.partition)->furthest)
+      reading.furthest <= std::min(reset.to, reading.last_commit))
     return;
   const Instant now = scene.world.now();
   const auto [at, first] = rewinds_.try_emplace({*client.reader, reset.partition});
   Rewind& rewind = at->second;
-  const auto waiter = history_.commit_waiters().find(committer(node));
-  // A commit that it has tried since then has its own wait.
-  const bool tried = waiter != history_.commit_waiters().end() &&
-                     (waiter->second.last_success() > rewind.since ||
-                      (!rewind.waits && waiter->second.waited_after(rewind.since)));
-  if (first || tried || rewind.to != reset.to) rewind = {reset.to, now};
-  if (!std::exchange(rewind.read_again, false)) return;
-  rewind.waits = true;
-  commit_waiter(node).failed(rewind.since, now);
-  if (client.ended > rewind.since) crash_loops_.insert(node);
+  rewind.to = reset.to;
+  const std::optional<NodeIndex> reader = std::exchange(rewind.reader, std::nullopt);
+  if (first) rewind.since = now;
+  if (!reader) return;
+  history::Waiter& waiter = commit_waiter(*reader);
+  // A commit that has failed since then has its own wait.
+  if (!rewind.waiter && waiter.waited_after(rewind.since)) {
+    rewind.since = now;
+    return;
+  }
+  if (rewind.waiter && rewind.waiter != reader) commit_waiter(*rewind.waiter).stop();
+  rewind.waiter = reader;
+  waiter.waited({rewind.since, now});
+  waiter.failed(now, now);
+  if (clients_[reader->value()].ended > rewind.since) crash_loops_.insert(*reader);
+}
+
+// A commit of the offset at which the member began is no progress.
+void ClientFeed::end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now) {
+  const auto found = rewinds_.find({*clients_[node.value()].reader, commit.partition});
+  if (found != rewinds_.end()) {
+    const Rewind& rewind = found->second;
+    if (rewind.waiter) commit_waiter(*rewind.waiter).waited({rewind.since, now});
+    if (commit.offset <= rewind.to) return;
+    if (rewind.waiter && rewind.waiter != node) commit_waiter(*rewind.waiter).stop();
+    if (rewind.waiter) crash_loops_.erase(*rewind.waiter);
+    rewinds_.erase(found);
+  }
+  crash_loops_.erase(node);
 }
 
 void ClientFeed::forget_lost_positions(const Scene& scene) {
@@ -168,11 +189,10 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     if (told->offset < Offset(0)) client.without_offset.insert(told->partition);
   } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
     history_.committed(reader, acked->partition, acked->offset);
-    rewinds_.erase({reader, acked->partition});
-    crash_loops_.erase(node);
     const Instant now = scene.world.now();
     history_.offset_commit_succeeded(
         committer(node), std::exchange(client.commits_since, std::nullopt).value_or(now), now);
+    end_rewind(node, *acked, now);
   } else if (note.is<note::MemberJoined>()) {
     ++history_.reader(reader).rebalances;
   } else if (note.is<note::ProcessEnded>()) {
@@ -232,7 +252,7 @@ void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollRe
                                             history::Deliveries::Identity::kMember};
   for (const client::PolledBatch& batch : result.batches) {
     if (const auto rewind = rewinds_.find({*client.reader, batch.ref}); rewind != rewinds_.end())
-      rewind->second.read_again = true;
+      rewind->second.reader = node;
     ranges_.clear();
     history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
     for (const history::Range& range : ranges_) {

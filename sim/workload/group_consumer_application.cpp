@@ -183,6 +183,7 @@ void GroupConsumerApplication::wake(const Now& now, Calls& out) {
     return poll(now.monotonic, out);
   }
   if (done_at_ <= now.monotonic) {
+    last_work_ = last_work();
     processed(now.monotonic, out);
   } else if (stop_by_ <= now.monotonic) {
     if (works()) group_.abandoned(polls_);

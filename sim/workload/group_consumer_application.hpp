@@ -74,6 +74,13 @@ class GroupConsumerApplication : public Application {
   [[nodiscard]] Duration since_poll(Instant now) const {
     return idle() ? Duration{} : now - polled_at_;
   }
+  // The last stretch of processing between two polls, with its end as far as it is known.
+  struct Stretch {
+    Instant from, to;
+  };
+  [[nodiscard]] Stretch last_work() const {
+    return done_at_ == kNever || !works() ? last_work_ : Stretch{polled_at_, done_at_};
+  }
   // How it has spent a stretch of time, of at least half a second once it has run that long.
   struct TimeUse {
     Duration all;
@@ -130,6 +137,7 @@ class GroupConsumerApplication : public Application {
   Instant started_at_, polled_at_;
   Instant asked_at_;  // for the last poll
   TimeUse using_, used_;
+  Stretch last_work_;
   Instant done_at_ = kNever;  // with the records of the last poll
   Instant stop_by_ = kNever;  // asked to stop: whether it is done or not
   client::ErrorCode group_error_ = client::ErrorCode::kNone;

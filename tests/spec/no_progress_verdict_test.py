@@ -36,6 +36,22 @@ class LatePolls(Case):
             cause = result['availability']['without_commits'][0]['causes'][0]
             self.assertEqual(cause.get('setting'), 'max.poll.interval.ms', cause)
 
+    def test_a_poll_that_outlasts_the_bound_of_l7_is_no_violation(self):
+        late = member(config={'max.poll.interval.ms': 5000}, processing={'per poll': '40s'})
+        for quiesce in '200s', '215s', '230s':
+            result = run(topics=[{'name': 't', 'partitions': 4}],
+                         clients=[producer(keys={'uniform': [0, 99]}), late],
+                         phases=[*PHASES[:2], {'quiesce': quiesce}])
+            self.assertEqual((result['verdict'], result['violations']), ('inconclusive', []))
+
+    def test_a_static_member_may_find_its_own_place_taken(self):
+        late = member(static=True, config={'max.poll.interval.ms': 5000},
+                      processing={'per poll': '7s'})
+        result = run(cluster={'config': {'group.max.size': 1}}, clients=[BURST, late],
+                     phases=[*PHASES[:2], {'quiesce': '400s'}])
+        self.assertIn('GROUP_MAX_SIZE_REACHED', str(result['reasons']))
+        self.assertEqual(result['violations'], [])
+
     def test_a_member_that_is_leaving_does_not_lack_an_offset(self):
         late = member(config={'max.poll.interval.ms': 2000}, processing={'per poll': '3s'})
         lost = fault(0, 'filter', {'api': 'LeaveGroup', 'silent': True}, 40)
@@ -60,6 +76,19 @@ class CrashLoops(Case):
         self.assertEqual(self.commit_wait(crashes(12))[1], 0)
         self.assertEqual(self.commit_wait(crashes(12, 20, 28, 36))[1], 0)
 
+    def test_a_commit_of_the_same_offset_is_no_progress(self):
+        slow = member(config={'group.protocol': 'consumer'}, processing={'per poll': '60s'})
+        result = run(clients=[producer(rate='10/s'), slow],
+                     faults=[{'every': '10s', 'for': '1s', 'stop': 'members(g)', 'times': 99}],
+                     phases=[{'chaos': '200s'}, {'heal': 'all'}, {'quiesce': '400s'}])
+        # Each stop has 30 s of grace. The last process starts at 200 s.
+        cause = self.wait(result, 'without_offset_commits', 215, 225, 'client down')
+        self.assertIn('keeps being stopped', cause['text'])
+
+    def test_each_start_may_be_at_another_offset(self):
+        result, _ = self.commit_wait(crashes(*range(7, 41, 3)), **{'from': 'latest'})
+        self.wait(result, 'without_offset_commits', 37, 39, 'client down')
+
     def test_a_member_that_never_commits_does_not_wait_to(self):
         manual = {'enable.auto.commit': False}
         self.assertEqual(self.commit_wait(crashes(12, 16, 20), config=manual)[1], 0)
@@ -73,6 +102,18 @@ class CrashLoops(Case):
         wait = result['availability']['without_offset_commits'][0]
         self.assertAlmostEqual(wait['total_s'], 20, delta=1)
         self.assertEqual(wait['causes'][0].get('error'), 'MESSAGE_TOO_LARGE')
+
+
+class FirstRebalance(Case):
+    def stall(self, faults):
+        clients = [producer(rate='10/s'), member(name='a', count=2), member(name='b')]
+        return run(clients=clients, faults=faults, phases=PHASES)['counts']['seconds without reads']
+
+    def test_only_the_usual_delay_is_left_out(self):
+        self.assertEqual(self.stall([]), 0)
+        # It is extended by 3 s for as long as members come, and the first 6 s are usual.
+        restarts = {'every': '2s', 'for': '500ms', 'stop': 'client(b-1)', 'times': 20}
+        self.assertAlmostEqual(self.stall([restarts]), 39, delta=3)
 
 
 class SlowTransactions(Case):

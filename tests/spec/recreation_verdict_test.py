@@ -133,6 +133,39 @@ class Outputs(Case):
                       str(result['reasons']))
 
 
+class LateCommits(Case):
+    def test_a_commit_by_name_reaches_the_new_topic(self):
+        late = fault(8, 'latency', {'api': 'OffsetCommit', 'by': '5s'}, 6)
+        result = run(clients=[producer(rate='10/s'),
+                              member(count=3, commit='after processing',
+                                     processing={'per record': '50ms'})],
+                     faults=[{'every': '14s', 'expire': 'members(g)'}, late,
+                             fault(10, 'delete topic', 't'),
+                             {'at': '12500ms', 'create topic': {'name': 't', 'partitions': 2}}],
+                     phases=[{'chaos': '40s'}, {'heal': 'all'}, {'quiesce': '400s'}])
+        self.assertEqual(result['violations'], [])
+        reasons = result['records']['consumers'][0]['skip_reasons']
+        self.assertIn('offset committed for a deleted topic', reasons)
+        self.assertNotIn('committed before processing', reasons)
+
+    def test_the_new_owner_may_commit_less_than_a_kept_position(self):
+        for seed in '123':
+            result = run('--seed', seed,
+                         cluster={'config': {'group.consumer.heartbeat.interval.ms': 1000}},
+                         clients=[producer(rate='10/s', records=5),
+                                  member(name='w', count=3, config={'group.protocol': 'consumer'})],
+                         faults=[fault(4, 'pause', 'client(w-1)', 3), fault(5, 'delete topic', 't'),
+                                 {'at': '5050ms', 'create topic': {'name': 't'}}])
+            self.assertEqual(result['violations'], [])
+
+    def test_a_classic_member_of_an_upgraded_group_hands_the_new_partition_on(self):
+        result = run(clients=[member(name='w', assignor='cooperative-sticky'),
+                              member(config={'group.protocol': 'consumer'})],
+                     faults=[fault(5, 'delete topic', 't'),
+                             {'at': '7500ms', 'create topic': {'name': 't'}}])
+        self.assertEqual(result['violations'], [])
+
+
 class DeletedForGood(Case):
     def deleted(self, protocol, seconds):
         config = {'group.protocol': protocol, 'max.poll.interval.ms': seconds * 1000}
