@@ -317,6 +317,8 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     reading.positioned_at = now;
     if (why != Skip::kOutOfRange || partition.end == reading.end_when_wanted)
       forget_older_records(reading, partition.end);
+    // It has waited for its position, but will never get these records.
+    if (why == Skip::kNoCommittedOffset) reading.backlog.keep(to, partition.end);
   }
   if (why == Skip::kRecreated && to > reading.next && reading.passed.empty()) {
     reading.passed = reading.backlog;

@@ -41,8 +41,8 @@ Reason why_not_converged(const Run& run) {
   }
   const bool timed_out =
       !run.world().failure() && !run.broken() && run.world().now() >= *run.driver().deadline();
-  // Foreign servers cannot be copied.
-  const bool tries = timed_out && run.world().options().foreign == nullptr;
+  // Foreign servers cannot be copied, and a site cannot go on without the others.
+  const bool tries = timed_out && run.world().options().foreign == nullptr && !run.has_peers();
   return {"not converged at the deadline", run.unrest(), tries ? after_more_time(run) : ""};
 }
 

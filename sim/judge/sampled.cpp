@@ -80,8 +80,8 @@ Duration unseen_read_stall(const Outcome& outcome) {
   Duration longest;
   if (outcome.records.consumers.empty()) return longest;
   for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
-    const Absence absence(wait);
-    longest = std::max(longest, absence.unanswered.ns > 0 ? wait.total : absence.down);
+    const bool failed = Absence(wait).whole().ns > 0 || outcome.counts.at("leader changes") > 0;
+    if (failed && !wait.lingers()) longest = std::max(longest, wait.total);
   }
   return longest;
 }
@@ -111,6 +111,18 @@ Duration unanswered_commit(const Outcome& outcome, const scenario::Model& model)
   for (const scenario::Client& client : model.clients) {
     if (client.commit != scenario::CommitKind::kAutomatic)
       ms = std::max(ms, scenario::config_number(client.config, "request.timeout.ms", 30'000));
+  }
+  return milliseconds(ms);
+}
+
+// How long a producer waits whose only request in flight is lost with its broker's power. It sends
+// nothing else that would show it the dead connection.
+Duration only_request(const Outcome& outcome, const scenario::Model& model) {
+  std::int64_t ms = 0;
+  for (const scenario::Client& one : model.clients) {
+    if (outcome.counts.at("power loss") > 0 &&
+        scenario::config_number(one.config, "max.in.flight.requests.per.connection", 5) == 1)
+      ms = std::max(ms, scenario::config_number(one.config, "request.timeout.ms", 30'000));
   }
   return milliseconds(ms);
 }
@@ -156,6 +168,7 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
   if (!count.has(Count::kOfWaits) || count.name == "lag drain time") return {};
   Duration longest;
   if (std::ranges::any_of(model.clients, is_exposed)) longest = longest_wait(outcome.impact);
+  if (count.has(Count::kAfterWriteWaits)) longest = std::max(longest, only_request(outcome, model));
   if (count.has(Count::kAfterOffsetCommitWaits)) return longest + unanswered_commit(outcome, model);
   // An end-to-end latency includes a read stall, and the one that the sample has may follow it.
   const Duration stall = unseen_read_stall(outcome);
@@ -193,6 +206,14 @@ std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
     ms += unseen_read_stall(outcome).whole_ms();
   if (faults > 0 && count.ends_with("seconds without writes"))
     ms += unseen_write_outage(outcome, name.topic).whole_ms();
+  // With acks=1 later batches can pass one that waits for a timeout, and a sample has few of them.
+  if (faults == 0 && count.ends_with("seconds without writes") &&
+      std::ranges::any_of(model.clients, scenario::has_acks_one)) {
+    Duration unanswered;
+    for (const Impact::Wait& wait : outcome.impact.unacknowledged)
+      unanswered = std::max(unanswered, Absence(wait).unanswered);
+    ms += unanswered.whole_ms();
+  }
   ms *= partitions_summed(model, name);
   // One of the gaps may be a long one.
   if (faults > 0) ms += (resolution.long_gap() - resolution.spacing).whole_ms();
@@ -240,7 +261,8 @@ bool counts_requests_in_flight(const Outcome& outcome, const scenario::Model& mo
                                const scenario::Count& count) {
   const bool repeats = count.name == "duplicates" || count.name == "delivered twice";
   if (repeats && unanswered_commit(outcome, model).ns > 0) return true;
-  if (count.name == "duplicates") return outcome.counts.at("stored twice") > 0;
+  if (count.name == "duplicates" || count.name == "consumed")
+    return outcome.counts.at("stored twice") > 0;
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
 }
 
@@ -258,17 +280,29 @@ std::string_view missed_by_faults(const Outcome& outcome, const scenario::Model&
                                   const scenario::Count& count, std::int64_t limit) {
   if (std::ranges::count(outcome.idle_faults, IdleFault::Kind::kHitNothing, &IdleFault::kind) > 0)
     return "a fault hit nothing in the sample, and may hit something in the exact run";
-  const auto pauses_client = [limit](const scenario::Fault& fault) {
+  const Duration most =
+      count.unit == scenario::Count::kSeconds ? seconds(limit) : milliseconds(limit);
+  const auto pauses_client = [most](const scenario::Fault& fault) {
     const auto is_client = [](const std::string& target) {
       return target.find("client") != std::string::npos;
     };
     return fault.action.as<scenario::faults::Pause>() != nullptr &&
            std::ranges::any_of(fault.action->target, is_client) &&
-           (!fault.lasts || fault.lasts->duration() > milliseconds(limit));
+           (!fault.lasts || fault.lasts->duration() > most);
   };
-  const bool holds =
-      count.name.ends_with(" latency") && std::ranges::any_of(model.faults, pauses_client);
-  return holds ? "a client was paused, and seldom holds a record of the sample then" : "";
+  if (count.has(scenario::Count::kAfterWriteWaits) &&
+      std::ranges::any_of(model.faults, pauses_client))
+    return "a client was paused, and seldom holds a record of the sample then";
+  const Duration blocked = longest_wait(outcome.impact) + unanswered_commit(outcome, model);
+  const auto polls_late = [blocked](const scenario::Client& one) {
+    return one.commit != scenario::CommitKind::kAutomatic &&
+           milliseconds(scenario::config_number(one.config, "max.poll.interval.ms", 300'000)) <
+               blocked;
+  };
+  const bool of_members = follows_rebalances(count) || count.has(scenario::Count::kAfterReadWaits);
+  return of_members && std::ranges::any_of(model.clients, polls_late)
+             ? "a commit that the sample lacks may outlast max.poll.interval.ms"
+             : "";
 }
 
 // A fault or quota whose effect depends on the number of batches; else empty.

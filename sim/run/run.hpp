@@ -68,6 +68,8 @@ class Run {
   void wait_for(std::string missing) { state_->awaited = std::move(missing); }
   // If the run goes on beyond its duration, then for at least so long.
   void raise_patience(Duration to) { state_->patience_min = std::max(state_->patience_min, to); }
+  // Whether it is one of several sites, whose runs wait for each other.
+  [[nodiscard]] bool has_peers() const { return state_->patience_min.ns > 0; }
   // Ends the run as it stands; `unrest`: what keeps it from being at rest, if anything.
   void conclude(std::string unrest);
 

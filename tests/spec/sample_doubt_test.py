@@ -74,6 +74,23 @@ class Doubts(unittest.TestCase):
             expect = {'at most': {'greatest lag': limit}}
             self.assertEqual(run('--sample', '20', expect=expect, **case)['verdict'], verdict)
 
+    def test_a_paused_producer(self):
+        self.doubted(50, False, expect={'at most': {'seconds without acks': 5}}, duration='45s',
+                     clients=[load(1000, name='p')],
+                     faults=[{'at': '5025ms', 'for': '20s', 'pause': 'client(p-1)'}])
+
+    def test_the_only_request_of_a_producer_is_lost_with_the_power(self):
+        single = load(1000, config={'max.in.flight.requests.per.connection': 1})
+        sampled = run('--sample', '50', expect={'at most': {'seconds without acks': 25}},
+                      clients=[single], duration='50s', network={'latency': '2ms'},
+                      faults=[{'at': '5025ms', 'for': '12s', 'power loss': 'leader(t-0)'}])
+        self.assertIn('a wait of 30.0 s', str(sampled['reasons']))
+
+    def test_records_before_a_groups_start_are_not_unread(self):
+        for factor in '1', '20':
+            result = run('--sample', factor, clients=[load(20), member(**{'from': 'latest'})])
+            self.assertLess(result['counts']['longest unread'], 100)
+
     def test_a_quota_that_only_headers_exceed(self):
         quota = {'client.id': '<default>', 'producer_byte_rate': '12KB/s'}
         self.doubted(20, False, expect=FAST, clients=[load(200, '30B', config={'linger.ms': 0})],
