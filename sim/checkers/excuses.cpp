@@ -33,13 +33,14 @@ constexpr std::array kExcuses = {
               "scenarios/loss/missed-deletion.json"},
     ExcuseRow{
         Excuse::kDeletedTopic, "deleted-topic",
-        "R3 R9 R13 R16 R19 G1 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K3 K7", "The topic was deleted.",
-        "Its partitions, the transactions that were open there, the commit of a position "
-        "from it and the next lower one, and a KIP-848 member's partition of that name until it is "
-        "revoked. For K3 in a lab, the partitions of all topics that had its name.",
+        "R3 R9 R13 R16 R19 G1 G4 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K3 K7", "The topic was deleted.",
+        "Its partitions, the transactions that were open there, a commit of an offset from it "
+        "and the lower commit that replaces that, and a KIP-848 member's partition of that name "
+        "until it is revoked. For K3 in a lab, the partitions of all topics that had its name.",
         "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",
-              "auto.offset.reset or a seek moved every consumer past the record.",
+              "auto.offset.reset, a seek or a late commit for a deleted topic moved every consumer "
+              "past the record.",
               "The offsets between the old and the new position.",
               "scenarios/regression/inputs-passed-over.json"},
     ExcuseRow{Excuse::kSentAgain, "sent-in-new-epoch", "R14 R15 K4 K9",

@@ -139,9 +139,13 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     // the group itself was forgotten.)
     const Owner* owner = partition.owner(at.node);
     const Generation newest = std::min(acked->generation, group.completed.generation);
-    const std::optional<Excuse> excuse = owner != nullptr && owner->assigned_in < newest
-                                             ? Excuse::kExpelledMember
-                                             : forgotten(state, group, acked->event);
+    std::optional<Excuse> excuse = owner != nullptr && owner->assigned_in < newest
+                                       ? Excuse::kExpelledMember
+                                       : forgotten(state, group, acked->event);
+    // It has asked by name, and the topic's offsets went with it.
+    if (const PartitionState* records = state.find(n.partition);
+        records != nullptr && records->deleted)
+      excuse = Excuse::kDeletedTopic;
     if (findings.excuse(kCommitsKept, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsKept, at, findings,
          {fmt::format("{} lost a committed offset of {}", group.text(), name_of(n.partition)),

@@ -19,9 +19,17 @@ struct SourceLine {
 struct SourceDocument {
   int first_line = 1;
   std::string text;
-  std::string variables;  // of a shell script or a YAML list; their lines are empty in `text`
+  // In YAML the items that set an environment variable are read apart from the rest.
+  std::string yaml, variables;
   std::vector<SourceLine> lines;  // that are neither empty nor comments
 };
+
+std::string unquoted(std::string_view text) {
+  text = without_blanks(text);
+  const bool quoted =
+      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
+  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
+}
 
 std::vector<SourceDocument> documents_in(std::string_view text) {
   std::vector<SourceDocument> out(1);
@@ -35,9 +43,12 @@ std::vector<SourceDocument> documents_in(std::string_view text) {
       out.emplace_back().first_line = number + 1;
       continue;
     }
-    const bool variable = bare.starts_with("export SPRING_") || bare.starts_with("- SPRING_");
-    if (variable) out.back().variables.append(bare.substr(bare.find(' '))) += '\n';
-    out.back().text.append(variable ? "" : line) += '\n';
+    const bool listed = bare.starts_with("- ") && unquoted(bare.substr(2)).starts_with("SPRING_");
+    const bool variable = listed || bare.starts_with("export SPRING_");
+    const std::string own = variable ? unquoted(bare.substr(bare.find(' '))) : std::string(line);
+    out.back().text.append(own) += '\n';
+    if (variable) out.back().variables.append(own) += '\n';
+    out.back().yaml.append(variable ? "" : line) += '\n';
     const std::size_t indent = line.find_first_not_of(" \t");
     if (!bare.empty() && bare.front() != '#' && bare.front() != '!')
       out.back().lines.push_back({number, indent, bare, line.find('\t') < indent});
@@ -57,19 +68,12 @@ bool is_nested(const SourceDocument& document) {
          std::ranges::any_of(document.lines, has_map);
 }
 
-std::string unquoted(std::string_view text) {
-  text = without_blanks(text);
-  const bool quoted =
-      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
-  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
-}
-
 Result<Entries> nested_entries(const SourceDocument& document) {
   for (const SourceLine& line : document.lines) {
     if (line.tabbed && line.text.find(':') < line.text.find('='))
       return Error{fmt::format("{}: YAML is indented with spaces, not tabs", line.number)};
   }
-  return yaml_entries(document.text, document.first_line);
+  return yaml_entries(document.yaml, document.first_line);
 }
 
 // librdkafka's files have neither escapes nor continuation lines.
@@ -100,7 +104,7 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
       notes.add(Notes::Kind::kLeftOut,
                 "documents for Spring profiles; to import one, remove its on-profile line");
     } else {
-      for (const Entries& entries : {read.value(), flat_entries(document.variables)}) {
+      for (const Entries& entries : {read.value(), flat_entries(yaml ? document.variables : "")}) {
         for (const auto& entry : entries) out.push_back({entry.name, unquoted(entry.value)});
       }
     }

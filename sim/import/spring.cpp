@@ -120,7 +120,12 @@ std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
   // Environment variables override the files.
   std::ranges::stable_partition(entries, [](const auto& one) { return !is_variable(one.name); });
   Properties all;
-  for (const live::PropertyLine& entry : entries) all[relaxed(entry.name)] = entry.value;
+  for (const live::PropertyLine& entry : entries) {
+    const auto [known, fresh] = all.try_emplace(relaxed(entry.name), entry.value);
+    if (!fresh && std::exchange(known->second, entry.value) != entry.value &&
+        is_variable(entry.name))
+      notes.add(Notes::Kind::kAssumed, "of several values, the last holds", entry.name);
+  }
   std::map<std::string, SpringSection> sections;
   bool others = false;
   for (const live::PropertyLine& entry : entries) {

@@ -139,10 +139,14 @@ Duration longest_wait(const Impact& all) {
 // How far a lag may be off. The records of an outage arrive at once, and it depends on batches and
 // on commits in flight how many of them are uncommitted together.
 std::int64_t backlog_margin(const Outcome& outcome, const scenario::Model& model) {
-  double per_second = 0;
+  std::map<std::string, double> rates;
   for (const scenario::Client& one : model.clients) {
     if (one.kind == scenario::ClientKind::kProducer)
-      per_second += static_cast<double>(one.rate.value()) / 3600;
+      rates[one.topic] += static_cast<double>(one.rate.value()) / 3600;
+  }
+  double per_second = 0;
+  for (const Records::Consumer& one : outcome.records.consumers) {
+    if (one.reader.joins) per_second = std::max(per_second, rates[one.account.topic]);
   }
   const auto ms = static_cast<double>(longest_wait(outcome.impact).whole_ms());
   return std::llround(per_second * ms / 1000);
@@ -260,7 +264,16 @@ std::int64_t internal_losses(const Outcome& outcome, const scenario::CountName& 
 bool counts_requests_in_flight(const Outcome& outcome, const scenario::Model& model,
                                const scenario::Count& count) {
   const bool repeats = count.name == "duplicates" || count.name == "delivered twice";
-  if (repeats && unanswered_commit(outcome, model).ns > 0) return true;
+  const auto is_exposed = [&](const Records::Consumer& one) {
+    return one.account.repeats.after_change > 0 &&
+           std::ranges::any_of(model.clients, [&one](const scenario::Client& client) {
+             return client.group == one.reader.group &&
+                    client.commit != scenario::CommitKind::kAutomatic;
+           });
+  };
+  if (repeats && unanswered_commit(outcome, model).ns > 0 &&
+      std::ranges::any_of(outcome.records.consumers, is_exposed))
+    return true;
   if (count.name == "duplicates" || count.name == "consumed")
     return outcome.counts.at("stored twice") > 0;
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";

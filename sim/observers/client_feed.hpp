@@ -64,6 +64,7 @@ class ClientFeed {
     std::optional<history::Period> refusing;  // all of its records, as too large
     std::optional<Instant> commits_since;
     std::optional<Instant> ended;            // its last process
+    Duration was_down;                       // before its present one
     std::optional<Instant> processes_since;  // the records of its last poll
     bool polls_late = false;                 // that has taken longer than max.poll.interval.ms
     std::optional<std::pair<PartitionRef, Offset>> uncommitted;  // a position in its last late poll
@@ -79,8 +80,9 @@ class ClientFeed {
 
   // A group has started over in a partition without committing what it had read there.
   struct Rewind {
-    Offset to;
-    Instant since;
+    Offset to;  // the last time
+    Instant at;
+    std::optional<Instant> since;     // its first records after that
     std::optional<NodeIndex> reader;  // the member that has got records since the last time
     std::optional<NodeIndex> waiter;  // the last one that has not committed them either
   };
@@ -103,6 +105,8 @@ class ClientFeed {
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
   void drop_auto_commit(NodeIndex node, Client& client, Instant now);
   void follow_rewind(const Scene& scene, NodeIndex node, const note::PositionReset& reset);
+  void read_again(Rewind& rewind, NodeIndex node, Instant now);
+  void end_loop(Rewind& rewind);
   void end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now);
   void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);

@@ -82,41 +82,59 @@ void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
   const history::Reading& reading = *history_.reading(*client.reader, reset.partition);
   const bool chosen =
       reset.cause == note::ResetCause::kNoPosition || reset.cause == note::ResetCause::kSeek;
+  const std::pair key(*client.reader, reset.partition);
+  if (const auto known = rewinds_.find(key); known != rewinds_.end()) known->second.to = reset.to;
   if (!chosen || member == nullptr || !member->commits_offsets() ||
       reading.furthest <= std::min(reset.to, reading.last_commit))
     return;
   const Instant now = scene.world.now();
-  const auto [at, first] = rewinds_.try_emplace({*client.reader, reset.partition});
-  Rewind& rewind = at->second;
+  Rewind& rewind = rewinds_[key];
   rewind.to = reset.to;
+  rewind.at = now;
   const std::optional<NodeIndex> reader = std::exchange(rewind.reader, std::nullopt);
-  if (first) rewind.since = now;
   if (!reader) return;
+  const Client& former = clients_[reader->value()];
+  const bool ended = former.ended > rewind.since;
+  const bool is_up = scene.state.node(*reader).up;
+  if (ended && (is_up ? former.was_down : now - *former.ended) > history::kLoopGap)
+    return end_loop(rewind);
   history::Waiter& waiter = commit_waiter(*reader);
   // A commit that has failed since then has its own wait.
-  if (!rewind.waiter && waiter.waited_after(rewind.since)) {
-    rewind.since = now;
-    return;
-  }
+  if (!rewind.waiter && waiter.waited_after(*rewind.since)) return end_loop(rewind);
   if (rewind.waiter && rewind.waiter != reader) commit_waiter(*rewind.waiter).stop();
   rewind.waiter = reader;
-  waiter.waited({rewind.since, now});
+  waiter.waited({*rewind.since, now});
   waiter.failed(now, now);
-  if (clients_[reader->value()].ended > rewind.since) crash_loops_.insert(*reader);
+  if (ended) crash_loops_.insert(*reader);
 }
 
-// A commit of the offset at which the member began is no progress.
-void ClientFeed::end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now) {
-  const auto found = rewinds_.find({*clients_[node.value()].reader, commit.partition});
-  if (found != rewinds_.end()) {
-    const Rewind& rewind = found->second;
-    if (rewind.waiter) commit_waiter(*rewind.waiter).waited({rewind.since, now});
-    if (commit.offset <= rewind.to) return;
-    if (rewind.waiter && rewind.waiter != node) commit_waiter(*rewind.waiter).stop();
-    if (rewind.waiter) crash_loops_.erase(*rewind.waiter);
-    rewinds_.erase(found);
+// Nothing waits to be committed while there is nothing to read.
+void ClientFeed::read_again(Rewind& rewind, NodeIndex node, Instant now) {
+  if (!rewind.reader && now - rewind.at > history::kLoopGap) end_loop(rewind);
+  rewind.reader = node;
+  if (!rewind.since) rewind.since = now;
+}
+
+void ClientFeed::end_loop(Rewind& rewind) {
+  rewind.since.reset();
+  if (const auto waiter = std::exchange(rewind.waiter, std::nullopt)) {
+    commit_waiter(*waiter).stop();
+    crash_loops_.erase(*waiter);
   }
-  crash_loops_.erase(node);
+}
+
+// A commit of the offset at which the member began is no progress if the group had read beyond it.
+void ClientFeed::end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now) {
+  const history::ReaderId reader = *clients_[node.value()].reader;
+  const auto found = rewinds_.find({reader, commit.partition});
+  if (found == rewinds_.end()) return;
+  Rewind& rewind = found->second;
+  if (rewind.waiter) commit_waiter(*rewind.waiter).waited({*rewind.since, now});
+  const Offset read = std::min(history_.reading(reader, commit.partition)->furthest,
+                               history_.partitions().at(commit.partition).end);
+  if (commit.offset <= rewind.to && commit.offset < read) return;
+  end_loop(rewind);
+  rewinds_.erase(found);
 }
 
 void ClientFeed::forget_lost_positions(const Scene& scene) {
@@ -202,7 +220,8 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     history_.committer_stopped(committer(node), last_look_);
     client.ended = scene.world.now();
   } else if (note.is<note::ProcessStarted>() && client.ended) {
-    if (scene.world.now() - *client.ended <= history::kStall) commit_waiter(node).resume();
+    client.was_down = scene.world.now() - *client.ended;
+    if (client.was_down <= history::kStall) commit_waiter(node).resume();
   }
 }
 
@@ -252,7 +271,7 @@ void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollRe
                                             history::Deliveries::Identity::kMember};
   for (const client::PolledBatch& batch : result.batches) {
     if (const auto rewind = rewinds_.find({*client.reader, batch.ref}); rewind != rewinds_.end())
-      rewind->second.reader = node;
+      read_again(rewind->second, node, scene.world.now());
     ranges_.clear();
     history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
     for (const history::Range& range : ranges_) {

@@ -596,6 +596,8 @@ class Import(unittest.TestCase):
             'export SPRING_KAFKA_PRODUCER_ACKS=1\n',
             '- SPRING_KAFKA_PRODUCER_ACKS=1\n',
             'services:\n  app:\n    environment:\n      - SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'app:\n  environment:\n  - "SPRING_KAFKA_PRODUCER_ACKS=1"\n  - SPRING_KAFKA_X=1\n',
+            'export SPRING_KAFKA_PRODUCER_ACKS=0\nSPRING_KAFKA_PRODUCER_ACKS=1\n',
             'SPRING_KAFKA_PRODUCER_ACKS=1\nspring.kafka.producer.acks=0\n',
             'myAcks: 1_\nspring.kafka:\n producer.acks: ${my-acks:0}\n',
             'spring: {kafka: {producer: {acks: "1"}}}',

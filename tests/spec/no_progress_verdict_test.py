@@ -89,6 +89,16 @@ class CrashLoops(Case):
         result, _ = self.commit_wait(crashes(*range(7, 41, 3)), **{'from': 'latest'})
         self.wait(result, 'without_offset_commits', 37, 39, 'client down')
 
+    def test_idle_time_and_a_long_downtime_are_no_loop(self):
+        for commit in 'automatic', 'after processing':
+            idle = member(static=True, commit=commit, processing={'per poll': '5s'},
+                          **{'from': 'latest'})
+            result = run(clients=[producer(rate='20/s', records=190), idle],
+                         faults=crashes(7, 10, 50), phases=PHASES)
+            self.assertLess(result['counts']['seconds without offset commits'], 10, commit)
+        down = [*crashes(12), fault(14, 'crash', 'members(g)', 30)]
+        self.assertEqual(self.commit_wait(down)[1], 0)
+
     def test_a_member_that_never_commits_does_not_wait_to(self):
         manual = {'enable.auto.commit': False}
         self.assertEqual(self.commit_wait(crashes(12, 16, 20), config=manual)[1], 0)

@@ -148,6 +148,19 @@ class LateCommits(Case):
         self.assertIn('offset committed for a deleted topic', reasons)
         self.assertNotIn('committed before processing', reasons)
 
+    def test_a_member_that_asks_by_name_gets_no_offset_of_the_deleted_topic(self):
+        topic = {'name': 't', 'partitions': 3}
+        result = run(topics=[topic, {'name': 'o'}],
+                     clients=[producer(rate='5/s', keys={'uniform': [0, 99]}),
+                              member(name='w', commit='after processing',
+                                     processing={'per poll': '2s'})],
+                     faults=[{'at': '24649ms', 'delete topic': 't'},
+                             {'at': '26649ms', 'create topic': topic},
+                             {'at': '18934ms', 'crash': 'broker(2)', 'for': '5s'},
+                             {'at': '24651ms', 'expire': 'members(g)'}],
+                     phases=[{'chaos': '45s'}, {'heal': 'all'}, {'quiesce': '700s'}])
+        self.assertEqual(result['violations'], [])
+
     def test_the_new_owner_may_commit_less_than_a_kept_position(self):
         for seed in '123':
             result = run('--seed', seed,
