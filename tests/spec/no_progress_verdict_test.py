@@ -105,7 +105,8 @@ class CrashLoops(Case):
 
     def test_a_copier_whose_outputs_fail_commits_nothing(self):
         def limit(at, most):
-            return fault(at, 'change config', {'topic': 'out', 'config': {'max.message.bytes': most}})
+            config = {'max.message.bytes': most}
+            return fault(at, 'change config', {'topic': 'out', 'config': config})
         result = run(topics=[{'name': 'in'}, {'name': 'out'}], phases=PHASES,
                      clients=[producer('in', rate='20/s'), copier(guarantee='at least once')],
                      faults=[limit(10, 50), limit(30, 1000000)])
@@ -128,10 +129,11 @@ class FirstRebalance(Case):
 
 class SlowTransactions(Case):
     def test_a_healthy_follower_is_not_blamed(self):
+        auditor = {'consumer': {'assign': 'out', 'config': COMMITTED}}
         for per_record in '200ms', '300ms':
             slow = copier(**{'from': 't'}, start='2s', processing={'per record': per_record})
             result = run(topics=[{'name': 't'}, {'name': 'out'}], phases=PHASES,
-                         clients=[BURST, slow, {'consumer': {'assign': 'out', 'config': COMMITTED}}])
+                         clients=[BURST, slow, auditor])
             self.assertIn('open transaction', str(result['availability']['without_reads']))
             self.assertNotIn('follower', str(result['availability']['without_reads']))
 
