@@ -118,7 +118,8 @@ struct SpringSection {
 
 std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
   // Environment variables override the files.
-  std::ranges::stable_partition(entries, [](const auto& one) { return !is_variable(one.name); });
+  std::stable_partition(entries.begin(), entries.end(),
+                        [](const auto& one) { return !is_variable(one.name); });
   Properties all;
   for (const live::PropertyLine& entry : entries) {
     const auto [known, fresh] = all.try_emplace(relaxed(entry.name), entry.value);
