@@ -174,9 +174,13 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
          "a response when the group leaves CompletingRebalance", "a member that still waits"});
   }
 
+  // If a full group rejects the last member that it waited for, Kafka waits for the rebalance
+  // timeout.
   void check_incomplete(const ServerStep& step, const group::Group& group,
                         Findings& findings) const {
-    if (group.members().empty() || !group.members().all_joined()) return;
+    if (group.members().empty() || !group.members().all_joined() ||
+        std::ssize(group.members().all()) >= step.server.setup()->config.broker.group_max_size)
+      return;
     report(findings, step.at,
            {fmt::format("group {} goes on waiting although all members have joined", group.id()),
             "a new generation", "PreparingRebalance"});

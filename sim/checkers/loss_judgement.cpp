@@ -102,7 +102,8 @@ std::string too_many_text(const PartitionState& partition, const Failures& failu
                      return failures.hit.contains(id);
                    });
   return lost_data_text(failures.damaged.size()) + "; " +
-         (all ? fmt::format("replication factor {} tolerates the loss of {}", factor, factor - 1)
+         (all ? fmt::format("replication factor {} tolerates the loss of {} at best", factor,
+                            factor - 1)
               : protection_text(partition));
 }
 

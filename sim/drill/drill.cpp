@@ -174,6 +174,12 @@ std::vector<std::string> owners_of(const Trial& trial, const Findings& findings)
 void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measured,
                    Findings::FixTest& test) {
   test.after = impact_on(measured, risk.topic);
+  // The transactions that waited for __consumer_offsets may now wait for something else.
+  if (const ClientImpact other = impact_on(measured, std::string(txn::kStateTopic));
+      test.before.stalls_transactions && other.commits_ms > test.after.commits_ms) {
+    test.after.commits_ms = other.commits_ms;
+    test.after.cause = other.cause;
+  }
   test.loses_all_replicas = risk.fixed.depends_on(drill.failures[test.failure].without_power);
   // A run that ends with an explained loss has still measured its waits.
   if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0) {
@@ -209,7 +215,7 @@ bool is_shorter(const Failure& failure, Duration length) {
   return failure.lasts.ns > 0 && failure.lasts < length;
 }
 
-// Repeats the tests of fixes that showed no gain in a shorter failure, and keeps those that help.
+// Repeats the tests of fixes that showed no gain in a shorter failure.
 void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings& findings) {
   const auto length = [&drill](std::size_t failure) {
     return length_to_show_gain(drill.steady, std::ssize(drill.failures[failure].without_power));
@@ -235,7 +241,7 @@ void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings&
     Findings::FixTest test{
         jobs[job].failure, impact_on(results.at(job), risk.topic), {}, {}, jobs[job].extended_to};
     add_fixed_run(drill, risk, results.at(job + 1), test);
-    if (test.helps()) found->second = std::move(test);
+    if (test.problem.empty()) found->second = std::move(test);
   }
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <span>
@@ -20,7 +21,8 @@
 namespace logarium::drill {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms, partitions,
-                                   partition_ms, lost, not_stored, explained_losses, cause)
+                                   partition_ms, lost, not_stored, explained_losses, cause,
+                                   stalls_transactions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
@@ -40,8 +42,11 @@ void for_each_wait(AnyImpact& impact, const Visit& visit) {
   for (auto& wait : impact.unreplicated) visit(wait, wait.topic, &ClientImpact::reads_ms);
   for (auto& wait : impact.offset_commits)
     visit(wait, std::string(group::kOffsetsTopic), &ClientImpact::commits_ms);
-  for (auto& wait : impact.uncommitted)
-    visit(wait, std::string(txn::kStateTopic), &ClientImpact::commits_ms);
+  for (auto& wait : impact.uncommitted) {
+    const bool for_offsets = wait.reasons.front().via.starts_with(group::kOffsetsTopic);
+    visit(wait, std::string(for_offsets ? group::kOffsetsTopic : txn::kStateTopic),
+          &ClientImpact::commits_ms);
+  }
 }
 
 std::vector<std::string> causes_of(const Impact::Wait& wait) {
@@ -60,6 +65,11 @@ std::vector<std::string> causes_of(const Impact::Wait& wait) {
   for (const auto& [text, lasted] : causes) {
     if (out.size() == kCausesMax || (!out.empty() && lasted * 5 < wait.total)) break;
     out.push_back(fmt::format("{} s: {}", in_seconds(lasted, 1), text));
+    if (const Impact::Stretch& longest = wait.longest();
+        out.size() == 1 && (longest.to - longest.from) * 4 < wait.total) {
+      out.back() += fmt::format(" ({} waits of up to {} s)", wait.stretches.size(),
+                                in_seconds(longest.to - longest.from, 1));
+    }
   }
   return out;
 }
@@ -132,13 +142,20 @@ void add_settings(const scenario::Model& model, const Impact& impact, Measured& 
   });
 }
 
-Duration without_batching(const Impact::Wait& wait) {
-  Duration time = wait.total;
-  for (const Impact::Reason& reason : wait.reasons) {
-    if (reason.cause.why == run::Why::kFetchWait || reason.cause.why == run::Why::kLinger)
-      time = time - reason.lasted;
+// The times in which it did not just wait for a batch or a fetch to fill.
+std::vector<history::Period> without_batching(const Impact::Wait& wait) {
+  std::vector<history::Period> out;
+  for (const Impact::Stretch& one : wait.stretches) {
+    auto phases = one.phases;
+    if (phases.empty()) phases.emplace_back(one.from, one.why);
+    for (std::size_t i = 0; i < phases.size(); ++i) {
+      const auto& [from, why] = phases[i];
+      if (why != run::row_of(run::Why::kFetchWait).name &&
+          why != run::row_of(run::Why::kLinger).name)
+        out.push_back({from, i + 1 < phases.size() ? phases[i + 1].first : one.to});
+    }
   }
-  return time;
+  return out;
 }
 
 // Of the waits within a tenth of the longest, the one whose main cause cost all clients most time.
@@ -162,29 +179,30 @@ const Impact::Wait* typical_longest(const Impact& impact) {
 }
 
 void add_waits(const Impact& impact, Measured& out) {
-  std::map<std::pair<std::string, std::int32_t>, std::int64_t> partitions, outages;
+  std::map<std::pair<std::string, std::int32_t>, std::vector<history::Period>> partitions, outages;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
     const std::int64_t ms = wait.total.whole_ms();
     for (ClientImpact* sum : {&out.all, &out.topics[topic]}) {
       if (ms > sum->longest_ms()) sum->cause = causes_of(wait).front();
       sum->*figure = std::max(sum->*figure, ms);
     }
-    std::int64_t& outage = wait.topic.empty()
-                               ? outages[{wait.group.empty() ? wait.who : wait.group, -1}]
-                               : outages[{topic, wait.partition}];
-    outage = std::max(outage, without_batching(wait).whole_ms());
-    if (!wait.topic.empty()) {
-      std::int64_t& most = partitions[{topic, wait.partition}];
-      most = std::max(most, ms);
-    }
+    if (wait.topic.empty() && wait.group.empty()) out.topics[topic].stalls_transactions = true;
+    auto& outage = wait.topic.empty() ? outages[{wait.group.empty() ? wait.who : wait.group, -1}]
+                                      : outages[{topic, wait.partition}];
+    std::ranges::copy(without_batching(wait), std::back_inserter(outage));
+    if (wait.topic.empty()) return;
+    for (const Impact::Stretch& one : wait.stretches)
+      partitions[{topic, wait.partition}].push_back({one.from, one.to});
   });
-  for (const auto& [partition, ms] : partitions) {
+  for (const auto& [partition, periods] : partitions) {
+    const std::int64_t ms = history::time_covered(periods).whole_ms();
     for (ClientImpact* sum : {&out.all, &out.topics[partition.first]}) {
       ++sum->partitions;
       sum->partition_ms += ms;
     }
   }
-  for (const auto& [partition, ms] : outages) out.outage_ms += ms;
+  for (const auto& [partition, periods] : outages)
+    out.outage_ms += history::time_covered(periods).whole_ms();
   if (const Impact::Wait* longest = typical_longest(impact)) out.causes = causes_of(*longest);
 }
 

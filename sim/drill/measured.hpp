@@ -20,11 +20,12 @@ struct ClientImpact {
   // The total wait of the partition, or of the member, that waited longest.
   std::int64_t writes_ms = 0, reads_ms = 0, commits_ms = 0;
   std::int64_t partitions = 0;        // whose writes or reads waited
-  std::int64_t partition_ms = 0;      // the longer of both waits, summed over those partitions
+  std::int64_t partition_ms = 0;      // the time in which any client waited, summed over those
   std::int64_t lost = 0;              // acknowledged records
   std::int64_t not_stored = 0;        // records with acks=0
   std::int64_t explained_losses = 0;  // committed records, acknowledged or not
   std::string cause;                  // the main one of the longest wait
+  bool stalls_transactions = false;
 
   [[nodiscard]] std::int64_t missing() const { return lost + not_stored; }
   [[nodiscard]] std::int64_t longest_ms() const;
@@ -54,7 +55,7 @@ struct Measured {
   std::uint64_t digest = 0;
   ClientImpact all;
   // Those with any impact. Offset commits count for __consumer_offsets, and transactions for
-  // __transaction_state.
+  // __transaction_state unless they mostly waited for the former.
   std::map<std::string, ClientImpact> topics;
   std::int64_t failed = 0;  // records
   // As ClientImpact::partition_ms, without the time in which clients waited to fill a batch or

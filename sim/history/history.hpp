@@ -208,6 +208,12 @@ struct Partition {
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 
+  [[nodiscard]] std::vector<Period> unreplicated_periods(Instant now) const {
+    std::vector<Period> periods = unreplicated;
+    if (unreplicated_since && now - *unreplicated_since > kStall)
+      periods.push_back({*unreplicated_since, now, true});
+    return periods;
+  }
   [[nodiscard]] Period longest_unreplicated(Instant now) const {
     const bool longer = uncommitted.oldest(now) > longest_replication.length();
     return longer ? Period{uncommitted.since(), now} : longest_replication;

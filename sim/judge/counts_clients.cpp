@@ -141,6 +141,11 @@ std::string_view Counter::missing_client(const scenario::CountName& name) const 
   // A lab finds duplicates in the log, whether or not anybody reads them.
   if (evidence_.lab && &count == scenario::find_count("duplicates"))
     return no_producer({&count, name.topic, {}, {}}) ? "producer" : "";
+  // With acks=0 alone nothing can count as lost, although records are gone.
+  if (&count == scenario::find_count("lost")) {
+    Counts counts = within(name);
+    if (counts["acked"] == 0 && counts["not stored"] > 0) return "acknowledged record";
+  }
   // A simulation also counts what coordinators and controllers lose.
   if (!evidence_.lab && &count == scenario::find_count("lost") && !name.narrowed()) return "";
   if (count.has(Count::kOfProducers) && no_producer(name)) return "producer";

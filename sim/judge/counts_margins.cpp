@@ -58,6 +58,17 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   return doubt;
 }
 
+// The count leaves out partitions without a consumer.
+std::int64_t Counter::doubt_of_replication(const scenario::CountName& name) const {
+  Duration longest;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (partition.readings.empty() && has_topic(name, partition.topic))
+      longest = std::max(longest,
+                         history::time_covered(partition.unreplicated_periods(run_.world().now())));
+  }
+  return std::max<std::int64_t>(whole_seconds(longest) - whole_seconds(time_of(name)), 0);
+}
+
 Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
   Duration longest;
   for (const auto& [group, wait] : evidence_.doubtful_reads) {
@@ -115,6 +126,9 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
   if (name.count->name.ends_with("end-to-end latency")) return doubt_of_delivery(name);
+  if (name.count->name == "seconds without replication") return doubt_of_replication(name);
+  if (name.count->name == "throttled responses")
+    return static_cast<std::int64_t>(run_.hindrances().throttled_silently());
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("write latency")) {
     Duration longest;

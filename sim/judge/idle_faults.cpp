@@ -32,16 +32,15 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-// It set a limit that nothing reached. No response reports a throttle to a producer with acks=0.
+// It set a limit that nothing reached.
 bool throttled_nothing(const Run& run, const scenario::Action& action) {
   if (run.world().options().foreign != nullptr) return false;
   if (const auto* throttle = action.as<scenario::faults::ThrottleReplication>())
     return throttle->limit.value() > 0 && !run.hindrances().held_back();
   const auto* quota = action.as<scenario::faults::SetQuota>();
-  const auto without_acks = [](const history::Writer& one) { return one.unanswered > 0; };
   return quota != nullptr && run.hindrances().throttled() == 0 &&
-         std::ranges::any_of(quota->quotas(), [](const auto& one) { return one.second > 0; }) &&
-         std::ranges::none_of(run.history().writers(), without_acks);
+         run.hindrances().throttled_silently() == 0 &&
+         std::ranges::any_of(quota->quotas(), [](const auto& one) { return one.second > 0; });
 }
 
 }  // namespace

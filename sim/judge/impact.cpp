@@ -174,6 +174,7 @@ class ImpactFinder {
 
   // REQUIRES: there are phases, and they follow each other without a gap.
   void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open) const {
+    drop_unneeded_controller(phases);
     join_throttled(phases);
     join_cut_off(phases);
     join_roots(phases);
@@ -432,9 +433,7 @@ class ImpactFinder {
   }
 
   void add_unreplicated(PartitionRef ref, const history::Partition& partition) {
-    std::vector<Period> periods = partition.unreplicated;
-    if (const auto since = partition.unreplicated_since; since && now_ - *since > kStall)
-      periods.push_back({*since, now_, true});
+    const std::vector<Period> periods = partition.unreplicated_periods(now_);
     if (periods.empty()) return;
     Impact::Wait wait = wait_in(ref, "", 0);
     for (const Period& period : periods) add_period(wait, {PartyKind::kLeader, 0, ref}, period);

@@ -123,6 +123,10 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
         (!known->cause.advice.setting.empty() || known->cause.why == Why::kRefused) &&
         !phase->cause.advice.setting.empty())
       known->cause.advice = phase->cause.advice;
+    // Replicas come back one after the other, so only the smallest ISR ends the whole wait.
+    if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > kStall * 3 &&
+        phase->cause.advice.other < known->cause.advice.other)
+      known->cause.advice = phase->cause.advice;
     // A shorter timeout would have ended the transaction before its coordinator failed.
     if (is_behind_transaction(phase->cause.why) && known->cause.advice.setting.empty() &&
         !phase->cause.advice.setting.empty()) {
@@ -158,6 +162,14 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
 bool reads_alike(Cause a, const Cause& b) {
   if (row_of(a.why).sentence.find("{node}") == std::string_view::npos) a.node = b.node;
   return same_cause(a, b);
+}
+
+void drop_unneeded_controller(std::vector<Phase>& phases) {
+  const Duration whole = phases.back().to - phases.front().from;
+  for (auto& [from, to, cause] : phases) {
+    if (whole < cause.acts_after)
+      cause = {.why = cause.underlying, .node = cause.node, .via = cause.via, .step = cause.step};
+  }
 }
 
 void join_throttled(std::vector<Phase>& phases) {

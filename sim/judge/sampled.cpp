@@ -127,6 +127,13 @@ Duration only_request(const Outcome& outcome, const scenario::Model& model) {
   return milliseconds(ms);
 }
 
+Duration longest_write_wait(const Outcome& outcome) {
+  Duration longest;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged)
+    longest = std::max(longest, wait.total);
+  return longest;
+}
+
 Duration longest_wait(const Impact& all) {
   Duration longest;
   for (const auto* waits :
@@ -217,6 +224,11 @@ std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
     for (const Impact::Wait& wait : outcome.impact.unacknowledged)
       unanswered = std::max(unanswered, Absence(wait).unanswered);
     ms += unanswered.whole_ms();
+  }
+  // The exact run sends the records that piled up in an outage in more requests.
+  if (count == "lag drain time") {
+    ms += std::llround(static_cast<double>(longest_write_wait(outcome).whole_ms()) *
+                       scenario::round_trip_load(model));
   }
   ms *= partitions_summed(model, name);
   // One of the gaps may be a long one.
@@ -340,10 +352,7 @@ std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& mo
 }
 
 std::string_view tight_setting_of(const Outcome& outcome, const scenario::Model& model) {
-  Duration longest;
-  for (const Impact::Wait& wait : outcome.impact.unacknowledged)
-    longest = std::max(longest, wait.total);
-  return scenario::may_fill_compressed_buffer(model, longest)
+  return scenario::may_fill_compressed_buffer(model, longest_write_wait(outcome))
              ? "compressed batches may have filled buffer.memory"
              : scenario::tight_setting(model);
 }

@@ -278,7 +278,11 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       const std::optional<NodeIndex> node = scene_.state.server_index(id);
       return node && runs(*node);
     });
-    const std::optional<Cause> no_controller = without_controller(leader);
+    std::optional<Cause> no_controller = without_controller(leader);
+    if (no_controller && leader && scene_.world.paused(*leader)) {
+      no_controller->acts_after = soonest_fencing(*leader);
+      no_controller->underlying = Why::kLeaderPaused;
+    }
     if (any_runs && no_controller) return no_controller;
     const bool lacks_one = no_controller && no_controller->why != Why::kSlowDisk &&
                            no_controller->why != Why::kControllerFailover;
@@ -304,6 +308,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
   const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
   if (in_sync >= min_isr) return std::nullopt;
+  if (auto cause = cannot_rejoin(partition, *leader, min_isr - in_sync)) return cause;
   std::vector<NodeIndex> fenced;  // only their heartbeats keep them out
   for (std::int64_t missing = min_isr - in_sync; const auto& follower : partition.states) {
     if (partition.in(partition.isr, follower.id)) continue;

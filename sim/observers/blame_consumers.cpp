@@ -252,8 +252,8 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
     work = in_step(of_transaction(client), Cause::Step::kTransaction);
   // A request that takes its usual time is part of the work.
   const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
-  if (work.why == Why::kUnderMinIsr || work.why == Why::kCorruptBatch ||
-      (!usual && !work.advice.setting.empty()))
+  if (work.why == Why::kUnderMinIsr || work.why == Why::kCannotRejoin ||
+      work.why == Why::kCorruptBatch || (!usual && !work.advice.setting.empty()))
     return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.
   if (const Cause cause = assigned ? of_assigned(id, request) : Cause{}; withholds(cause, client))

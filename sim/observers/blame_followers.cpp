@@ -222,6 +222,54 @@ std::optional<NodeIndex> Blame::throttled_out_of_isr(const PartitionState& parti
   return possible >= partition.effective_min_isr() ? found : std::nullopt;
 }
 
+// How long a silent broker keeps its session at least. It runs from the last heartbeat.
+Duration Blame::soonest_fencing(NodeIndex broker) const {
+  const std::int64_t session = session_timeout(broker).value;
+  return milliseconds(session - (scene_.state.has_zookeeper()
+                                     ? session / 3
+                                     : config_of(broker).broker_heartbeat_interval_ms));
+}
+
+// No controller can take a follower out of the ISR that is down or not reached.
+std::optional<Cause> Blame::not_removed(NodeIndex leader, NodeIndex follower) const {
+  std::optional<Cause> cause = without_controller(follower);
+  // A broker that has stopped cannot come back without a controller.
+  if (!cause || (!runs(follower) && !scene_.world.paused(follower))) return cause;
+  const scenario::Roster& roster = scene_.driver.roster();
+  const auto is_cut_off = [&](NodeIndex server) {
+    return obstacle(follower, server) == world::Obstacle::kPartition;
+  };
+  const bool silent_to_all =
+      !runs(follower) ||
+      std::ranges::any_of(scene_.state.has_zookeeper() ? roster.zookeepers : roster.controllers,
+                          is_cut_off);
+  cause->acts_after = milliseconds(replica_lag(leader).value);
+  if (silent_to_all) cause->acts_after = std::min(cause->acts_after, soonest_fencing(follower));
+  cause->underlying =
+      runs(follower) ? of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower))
+                     : Why::kFollower;
+  return cause;
+}
+
+// The ISR lacks `missing` replicas, and that many run and reach the leader.
+std::optional<Cause> Blame::cannot_rejoin(const PartitionState& partition, NodeIndex leader,
+                                          std::int64_t missing) const {
+  for (const NodeId id : partition.replicas) {
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    if (!node || partition.in(partition.isr, id) || !runs(*node) ||
+        obstacle(*node, leader) == world::Obstacle::kPartition || --missing > 0)
+      continue;
+    const std::optional<Cause> root = without_controller(node);
+    if (!root || root->why == Why::kSlowDisk) return root;
+    return Cause{.why = Why::kCannotRejoin,
+                 .node = node,
+                 .detail = root->why == Why::kNoMajority   ? "the quorum has no majority"
+                           : root->why == Why::kNoEnsemble ? "ZooKeeper has no leader"
+                                                           : root->detail};
+  }
+  return std::nullopt;
+}
+
 Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
   const bool reached = runs(follower) && !silent(leader, follower);
   if (auto cause = reached ? cannot_connect(follower, leader) : std::nullopt) return *cause;
@@ -232,7 +280,7 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
         .value_or(slow_link(leader, follower, partition.ref));
   }
   if (auto cause =
-          reached ? corrupt_batch(partition, leader, follower) : without_controller(follower))
+          reached ? corrupt_batch(partition, leader, follower) : not_removed(leader, follower))
     return *cause;
   Cause cause{Why::kFollower, follower};
   if (runs(follower))

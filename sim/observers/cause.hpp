@@ -122,6 +122,7 @@ enum class Why : std::uint8_t {
   kRestartLoop,
   kRestoring,
   kStoppedPolling,
+  kCannotRejoin,
 };
 
 struct WhyRow {
@@ -148,7 +149,7 @@ struct WhyRow {
 
 [[nodiscard]] inline bool lacks_replicas(Why why) {
   return why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kCorruptBatch ||
-         waits_for_follower(why);
+         why == Why::kCannotRejoin || waits_for_follower(why);
 }
 
 // Whether it is one of Kafka's authorization errors.
@@ -188,6 +189,10 @@ struct Cause {
   // With kUnknown: the awaited request to this distant broker, or its response, is under way.
   // That is the cause unless a caller finds a limit of throughput.
   std::optional<world::NodeIndex> in_transit = {};
+  // A missing controller is no cause of a wait that is shorter than this: none would have acted.
+  // The cause of such a wait is `underlying`.
+  Duration acts_after = {};
+  Why underlying = Why::kUnknown;
 
   bool operator==(const Cause&) const = default;
 };

@@ -26,6 +26,8 @@ class Hindrances {
   void watch_quotas() { quotas_ = true; }
   [[nodiscard]] bool watches_quotas() const { return quotas_; }
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
+  // Requests with acks=0 that were throttled. They have no response.
+  [[nodiscard]] std::uint64_t throttled_silently() const { return throttled_silently_; }
   // Whether a replication throttle held a follower outside the ISR back.
   [[nodiscard]] bool held_back() const { return held_back_; }
 
@@ -33,7 +35,7 @@ class Hindrances {
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
   bool quotas_ = false, held_back_ = false;
-  std::uint64_t throttled_ = 0;
+  std::uint64_t throttled_ = 0, throttled_silently_ = 0;
 };
 
 }  // namespace logarium::run

@@ -15,6 +15,7 @@
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
+#include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/socket_buffers.hpp"
 
 namespace logarium::scenario {
@@ -175,28 +176,6 @@ std::int64_t greatest_latency(const Model& model) {
   std::int64_t latency = model.network.latency.greatest();
   for (const Link& link : model.network.links) latency = std::max(latency, link.latency.greatest());
   return latency;
-}
-
-// A broker handles a connection's requests one at a time, each with one batch per partition. A
-// request takes up to two round trips: the client's and the followers'.
-bool bound_by_round_trips(const Model& model) {
-  const std::int64_t latency = greatest_latency(model);
-  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
-  return std::ranges::any_of(model.clients, [&](const Client& client) {
-    if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) return false;
-    const Batching batching =
-        batching_of(client, partitions.at(client.topic),
-                    values_of(client.config, ConfigKind::kProducer, "batch.size").at(0));
-    const double full_requests =
-        static_cast<double>(client.rate.value()) / 3600 *
-        static_cast<double>(client.value_size.value() + kBatchOverhead) /
-        static_cast<double>(
-            client.count.value() *
-            (values_of(client.config, ConfigKind::kProducer, "max.request.size").at(0) + 1));
-    return std::max(batching.per_second / batching.capacity, full_requests) * 4 *
-               static_cast<double>(latency) >
-           1e9;
-  });
 }
 
 double records_per_second(const Model& model, const Client& reader) {
@@ -360,6 +339,31 @@ bool may_fill_compressed_buffer(const Model& model, Duration wait) {
 
 bool has_acks_one(const Client& client) { return config_number(client.config, "acks", -1) == 1; }
 
+// A broker handles a connection's requests one at a time, each with one batch per partition. A
+// request takes up to two round trips: the client's and the followers'.
+double round_trip_load(const Model& model) {
+  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
+  double requests = 0;
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) continue;
+    const Batching batching =
+        batching_of(client, partitions.at(client.topic),
+                    values_of(client.config, ConfigKind::kProducer, "batch.size").at(0));
+    const double full_requests =
+        static_cast<double>(client.rate.value()) / 3600 *
+        static_cast<double>(client.value_size.value() + kBatchOverhead) /
+        static_cast<double>(
+            client.count.value() *
+            (values_of(client.config, ConfigKind::kProducer, "max.request.size").at(0) + 1));
+    const std::int64_t width = partitions.at(client.topic);
+    const double skew =
+        client.keys ? std::ranges::max(partition_shares(client, width)) * static_cast<double>(width)
+                    : 1;
+    requests = std::max({requests, skew * batching.per_second / batching.capacity, full_requests});
+  }
+  return requests * 4 * static_cast<double>(greatest_latency(model)) / 1e9;
+}
+
 std::string_view tight_setting(const Model& model) {
   if (model.sample == 1) return {};
   const bool unanswered = std::ranges::any_of(model.clients, [](const Client& client) {
@@ -396,7 +400,7 @@ std::string_view tight_setting(const Model& model) {
   if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";
   if (bound_by_commits(model)) return "commits may have limited a consumer";
   if (bound_by_fetches(model)) return "the size of a fetch may have limited a consumer or follower";
-  if (bound_by_round_trips(model)) return "round trips may have limited a producer";
+  if (round_trip_load(model) > 1) return "round trips may have limited a producer";
   const bool windows = may_fill_windows(model, rate, Duration{greatest_latency(model)});
   return windows ? "a TCP window may have been full" : "";
 }

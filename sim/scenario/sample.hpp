@@ -35,6 +35,8 @@ struct SampleLimit {
 [[nodiscard]] ConsumerConfig weighed(ConsumerConfig config, const Model& model);
 [[nodiscard]] ProducerConfig weighed(ProducerConfig config, const Model& model,
                                      const Client& producer);
+// The share of its time that the busiest producer of the exact run needs for full batches.
+[[nodiscard]] double round_trip_load(const Model& model);
 // What the scenario sets so tightly that the result may depend on the number of batches, or on the
 // bytes of their headers; else empty.
 [[nodiscard]] std::string_view tight_setting(const Model& model);
