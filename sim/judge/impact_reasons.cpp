@@ -123,8 +123,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
         (!known->cause.advice.setting.empty() || known->cause.why == Why::kRefused) &&
         !phase->cause.advice.setting.empty())
       known->cause.advice = phase->cause.advice;
-    // Replicas come back one after the other, so only the smallest ISR ends the whole wait.
-    if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > kStall * 3 &&
+    // Replicas come back one after the other. The advice is the ISR's size during most of the wait.
+    if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > applied &&
         phase->cause.advice.other < known->cause.advice.other)
       known->cause.advice = phase->cause.advice;
     // A shorter timeout would have ended the transaction before its coordinator failed.

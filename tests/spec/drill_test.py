@@ -297,7 +297,7 @@ class Drill(unittest.TestCase):
         del scenario['clients'][1]
         scenario['cluster'].update(brokers=3, racks=['a', 'b'])
         self.assertIn(
-            'NO GAIN (rack a lost): single waits',
+            'NO GAIN (rack a lost, extended to 120.0 s): single waits',
             self.drill(scenario, '--only', 'rack', '--for', '20s').stdout,
         )
 

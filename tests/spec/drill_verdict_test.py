@@ -29,6 +29,24 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_consecutive_waits_for_writes_and_reads_add_up(self):
+        topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
+        worst = self.worst({'cluster': {'racks': ['a', 'b', 'c']}, 'topics': [topic],
+                            'clients': [producer(rate='5/s', config={'acks': 1}), member()]},
+                           '--only', 'rack')
+        self.assertEqual(worst['name'], 'rack-a')
+        self.assertAlmostEqual(worst['partition_s'], 60, delta=2)
+
+    def test_transactions_that_wait_for_the_offsets_topic_test_its_fix(self):
+        config = {'log.flush.interval.messages': 1, 'min.insync.replicas': 2,
+                  'offsets.topic.num.partitions': 3, 'offsets.topic.replication.factor': 1,
+                  'transaction.state.log.num.partitions': 3}
+        text = report('broker', cluster={'config': config},
+                      topics=[{'name': name, 'assignment': [[1, 2, 3]]} for name in ('in', 'out')],
+                      clients=[producer('in', rate='5/s'), copier(group='g')])
+        # The copier still waits for the failover, and for a request to time out.
+        self.assertRegex(text, r'tested .*: __consumer_offsets waits [34]\d\.\d s instead of 5\d')
+
     def test_a_fix_is_tested_in_a_failure_that_leaves_the_quorum(self):
         topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 3}}
         text = call(['drill'], {'cluster': {'controllers': 1, 'roles': 'combined'},
@@ -333,7 +351,7 @@ class Advice(Case):
             text = report('rack', '--seed', seed, cluster={'racks': ['a']},
                           topics=[{'name': 't', 'assignment': [[1]]}],
                           clients=[producer(rate='10/s')])
-            self.assertIn('NO GAIN (rack a lost)', text)
+            self.assertIn('NO GAIN (rack a lost', text)
 
     def test_each_setting_is_tested_once(self):
         members = member(count=2, config=KIP_848)

@@ -115,5 +115,19 @@ class Ends(Counts):
             self.assertIn('has not read t-0 to its end', report)
 
 
+class FullGroup(Case):
+    def test_it_may_wait_for_a_member_that_it_has_rejected(self):
+        config = {'session.timeout.ms': 6000, 'max.poll.interval.ms': 20000}
+        faults = [{'every': '3s', 'for': '200ms', 'pause': 'client(w-1)'},
+                  {'every': '5s', 'for': '2s', 'crash': 'random(members(g))'},
+                  {'at': '10s', 'delete topic': 't'}]
+        result = run(cluster={'config': {'group.max.size': 2, 'offsets.topic.num.partitions': 1}},
+                     topics=[{'name': 't', 'partitions': 4}], faults=faults,
+                     clients=[member(name='w', count=3, config=config)],
+                     phases=[{'chaos': '40s'}, {'heal': 'all'}, {'quiesce': '400s'}])
+        self.assertEqual(result['violations'], [])
+        self.assertIn('GROUP_MAX_SIZE_REACHED', str(result))
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -5,7 +5,7 @@ follows from the scenario's own numbers. Finds the program in $LOGARIUM."""
 import unittest
 
 from group_verdict_test import COMMITS, PROMPT, STEADY, Counts
-from verdict_test import COMMITTED, call, copier, member, producer, run
+from verdict_test import COMMITTED, Case, call, copier, member, producer, run
 from wait_verdict_test import phases
 
 OFFSETS = 'seconds without offset commits'
@@ -224,6 +224,34 @@ class Producers(Limits):
         pause = {'at': '10002ms', 'for': '15s', 'pause': 'clients'}
         report = call(['run'], {'clients': [producer(rate='20/s')], 'faults': [pause]}).stdout
         self.assertIn('producer-1 held records for 15.0 s', report)
+
+
+class HiddenFromTheCount(Case):
+    ACKS_0 = producer(rate='20/s', config={'acks': 0}, **{'value size': '2KB'})
+
+    def verdicts(self, limit, fault, **case):
+        """With the fault, and without."""
+        case = {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}, {'name': 'u'}],
+                'phases': [{'chaos': '40s'}], 'duration': '300s', 'expect': {'at most': limit},
+                **case}
+        return [run(faults=faults, **case)['verdict'] for faults in ([fault], [])]
+
+    def test_records_with_acks_0_that_are_gone(self):
+        fault = {'at': '5s', 'for': '30s', 'power loss': 'broker(1)'}
+        self.assertEqual(self.verdicts({'lost': 0}, fault, clients=[self.ACKS_0]),
+                         ['inconclusive', 'pass'])
+
+    def test_a_throttle_without_a_response(self):
+        fault = {'at': '1s', 'set quota': {'client.id': 'producer-1', 'producer_byte_rate': '20KB/s'}}
+        self.assertEqual(self.verdicts({'throttled responses': 0}, fault, clients=[self.ACKS_0]),
+                         ['inconclusive', 'pass'])
+
+    def test_a_partition_without_a_consumer_that_is_not_replicated(self):
+        fault = {'at': '5s', 'for': '20s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}}
+        clients = [producer(config={'acks': 1}), producer('u', name='other'),
+                   {'consumer': {'assign': 'u'}}]
+        self.assertEqual(self.verdicts({'seconds without replication': 5}, fault, clients=clients),
+                         ['inconclusive', 'pass'])
 
 
 if __name__ == '__main__':

@@ -21,6 +21,22 @@ class Doubts(unittest.TestCase):
         self.assertEqual(sampled['verdict'], 'inconclusive')
         self.assertIn('not judged', str(sampled['reasons']))
 
+    def test_a_backlog_that_takes_many_round_trips(self):
+        topic = {'name': 't', 'partitions': 6, 'config': {'min.insync.replicas': 3}}
+        case = {'topics': [topic], 'network': {'latency': '10ms'}, 'duration': '105s',
+                'clients': [load(700, '1000B', keys={'zipf': 10}), member(count=2)],
+                'phases': [{'chaos': '45s'}, {'heal': 'all'}, {'quiesce': '60s'}],
+                'faults': [{'at': '14200ms', 'for': '28s',
+                            'cut': {'from': 'brokers', 'to': 'broker(2)'}}]}
+        self.doubted(50, False, expect={'at most': {'lag drain time': '10s'}}, **case)
+        generous = run('--sample', '50', expect={'at most': {'lag drain time': '90s'}}, **case)
+        self.assertTrue(generous['as_expected'])
+
+    def test_round_trips_limit_the_producer_of_a_hot_partition(self):
+        self.doubted(50, False, expect={'at most': {'longest write latency': '3s'}},
+                     topics=[{'name': 't', 'partitions': 24}], network={'latency': '10ms'},
+                     clients=[load(2000, keys={'zipf': 10}, config={'batch.size': 1000})])
+
     def test_read_back(self):
         cut = {'from': 'leader(t-0)', 'to': 'brokers'}
         self.doubted(100, False, expect={'read back': 'all acked'},
