@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/protocol/batch.hpp"
@@ -33,6 +34,7 @@ struct Evidence {
     PartitionRef partition;
     Offset offset;
     std::set<history::ClientId> writers = {};  // of any copy
+    bool retry = false;                        // its client has sent it, and not its application
   };
   std::vector<Duplicate> duplicates;
   // An offset at which real clients saw two different records.
@@ -79,6 +81,15 @@ struct Evidence {
     std::int64_t skipped = 0, undelivered = 0;
   };
   std::vector<HiddenMisses> hidden_misses;
+  // Records that a count leaves out by its definition, and that are in doubt for a limit on it.
+  struct Uncounted {
+    std::string_view count;
+    std::string topic, group;  // the group may be empty
+    std::vector<history::ClientId> clients;
+    std::int64_t records = 0;
+    bool only_by_topic = false;  // only for a limit that names the topic
+  };
+  std::vector<Uncounted> uncounted;
   // For how long a client could not reach its coordinator, and may have had something to commit.
   std::map<history::Committer, Duration> doubtful_commits;
   std::vector<std::string> doubts;  // each makes the run inconclusive

@@ -21,6 +21,7 @@
 #include "sim/judge/remarks.hpp"
 #include "sim/judge/sampled.hpp"
 #include "sim/judge/silence.hpp"
+#include "sim/judge/uncounted.hpp"
 #include "sim/judge/unobserved.hpp"
 #include "sim/scenario/check.hpp"
 
@@ -194,10 +195,11 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtMost, most)) {
       out.push_back(*std::move(doubt));
     }
-    if (seen > most || seen + margin <= most) continue;
+    const std::int64_t in_doubt = margin + counter.uncounted(count);
+    if (seen > most || seen + in_doubt <= most) continue;
     out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
                                scenario::count_text(name, most), seen_text(counter, name, seen),
-                               amount_text(name, margin))});
+                               amount_text(name, in_doubt))});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;
@@ -420,8 +422,10 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
 
 Outcome judge(const Run& run) { return judge(run, Evidence{}); }
 
-Outcome judge(const Run& run, const Evidence& evidence) {
+Outcome judge(const Run& run, const Evidence& given) {
   ENSURE(run.over());
+  Evidence evidence = given;
+  add_late_positions(run, evidence);
   const scenario::Plan& plan = run.plan();
   Outcome outcome;
   outcome.lab = evidence.lab;

@@ -224,6 +224,10 @@ struct GroupCosts::Folder {
     const checkers::PartitionState* known = state.find(n.partition);
     partition.counts = partition.counts || (known != nullptr && known->exists());
     ++partition.owners;
+    if (partition.first_assignment == kNever && known != nullptr) {
+      partition.first_assignment = event.time;
+      partition.end_at_first_assignment = known->ghost_end;
+    }
     if (partition.last && partition.last != event.node) {
       if (Rebalance* one = of.rebalances.that_gave(n.generation)) ++one->moved;
     }

@@ -37,6 +37,8 @@ class GroupCosts {
     // Its first commit, if no note had told where the group began: real consumers have no notes.
     Instant first_commit = kNever;
     std::int64_t end_at_first_commit = 0;
+    Instant first_assignment = kNever;
+    Offset end_at_first_assignment;
     bool ever_committed = false;
     bool expired = false;  // `committed` is gone, and the group still has to read on from there
     std::optional<Offset> deleted;  // the offset that a tool deleted, until a member joins again

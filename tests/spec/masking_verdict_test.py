@@ -37,6 +37,25 @@ def violated(result):
     return {one['id'] for one in result['violations']}
 
 
+class FirstPosition(unittest.TestCase):
+    def late(self, faults, reset='latest'):
+        return run(clients=[producer(rate='20/s'),
+                            member(start='1s', config={'auto.offset.reset': reset})],
+                   faults=faults, duration='20s', expect={'at most': {'skipped': 0}})
+
+    def test_records_between_the_assignment_and_a_late_position_are_in_doubt(self):
+        faults = [{'at': '0s', 'for': '8s',
+                   'error code': {'api': 'ListOffsets', 'error': 'LEADER_NOT_AVAILABLE'}}]
+        result = self.late(faults)
+        self.assertEqual((result['verdict'], result['counts']['skipped']), ('inconclusive', 0))
+        self.assertIn('more are in doubt', result['reasons'][0])
+        self.assertTrue(self.late(faults, 'earliest')['as_expected'])
+
+    def test_records_before_a_late_assignment_are_not(self):
+        error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
+        self.assertTrue(self.late([{'at': '0s', 'for': '5s', 'error code': error}])['as_expected'])
+
+
 class Pipelines(unittest.TestCase):
     def test_a_repeated_output_does_not_replace_a_missing_one_of_its_key(self):
         slow = copier(guarantee='at least once', static=True, processing={'per poll': '3s'},

@@ -1,0 +1,72 @@
+#include "sim/judge/uncounted.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
+#include "sim/judge/counts.hpp"
+#include "sim/run/run.hpp"
+
+namespace logarium::run {
+namespace {
+
+// When the reader first had the partition, and the end of the log at that time.
+std::pair<Instant, Offset> first_assignment(const Run& run, const history::Reader& reader,
+                                            const history::Reading& reading, PartitionRef ref) {
+  if (!reader.joins) return {reading.wanted_at, reading.end_when_wanted};
+  const auto& groups = run.group_costs().groups();
+  const auto group = groups.find(group_ref(reader.group));
+  if (group == groups.end() || !group->second.partitions.contains(ref)) return {kNever, Offset(0)};
+  const GroupCosts::Partition& own = group->second.partitions.at(ref);
+  return {own.first_assignment, own.end_at_first_assignment};
+}
+
+}  // namespace
+
+void add_late_positions(const Run& run, Evidence& evidence) {
+  struct Passed {
+    std::int64_t records = 0;
+    Duration longest;
+  };
+  std::map<std::pair<history::ReaderId, std::string>, Passed> by_topic;
+  for (const auto& [ref, partition] : run.history().partitions()) {
+    if (!evidence.covers(partition.topic) || run.suite().state().is_fuzzed(partition.topic))
+      continue;
+    for (const auto& [id, reading] : partition.readings) {
+      const auto [since, end] = first_assignment(run, run.history().readers()[id], reading, ref);
+      if (!reading.positioned || since >= reading.positioned_at) continue;
+      const Duration wait = reading.positioned_at - since;
+      const std::int64_t records = reading.start.value_or(end) - end;
+      if (wait <= history::kStall || records <= 0) continue;
+      Passed& passed = by_topic[{id, partition.topic}];
+      passed = {passed.records + records * run.plan().model.sample, std::max(passed.longest, wait)};
+    }
+  }
+  for (const auto& [of, passed] : by_topic) {
+    const history::Reader& reader = run.history().readers()[of.first];
+    evidence.uncounted.push_back(
+        {"skipped", of.second, reader.group, reader.clients, passed.records});
+    evidence.remarks.push_back(printable(fmt::format(
+        "{}{} got its first position in {} up to {} s after its assignment, and passed {} "
+        "written meanwhile (auto.offset.reset); \"skipped\" leaves that out",
+        reader.joins ? "group " : "", reader.name, of.second, in_seconds(passed.longest, 1),
+        passed.records == 1 ? "1 record" : fmt::format("{} records", passed.records))));
+  }
+}
+
+std::int64_t Counter::uncounted(const scenario::CountName& name) const {
+  const auto is_meant = [&](history::ClientId client) { return has_client(name, client); };
+  std::int64_t records = 0;
+  for (const Evidence::Uncounted& one : evidence_.uncounted) {
+    if (one.count != name.count->name || !has_topic(name, one.topic) ||
+        (one.only_by_topic && name.topic.empty()))
+      continue;
+    if (name.group.empty() ? std::ranges::any_of(one.clients, is_meant) : name.group == one.group)
+      records += one.records;
+  }
+  return records;
+}
+
+}  // namespace logarium::run

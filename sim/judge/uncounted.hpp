@@ -1,0 +1,14 @@
+#pragma once
+// Records that no count has, although a limit may mean them (Evidence::uncounted).
+
+#include "sim/judge/evidence.hpp"
+
+namespace logarium::run {
+
+class Run;
+
+// Adds the records that a reader passed because its first position came late after its assignment,
+// with a note. They count as before its start, and are in doubt for a limit on `skipped`.
+void add_late_positions(const Run& run, Evidence& evidence);
+
+}  // namespace logarium::run
