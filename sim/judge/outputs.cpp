@@ -26,6 +26,7 @@ using RecordCounts = std::map<workload::Uid, std::int64_t>;  // real clients' re
 struct KeyCounts {
   std::map<std::string, RecordCounts, std::less<>> keys;
   std::map<std::string, RecordCounts, std::less<>> aborted, open;  // by their transactions
+  std::map<std::string, std::int64_t> retries;  // copies that a real client's retry has stored
   std::int64_t keyless = 0;
   std::string undecided;
   std::string deleted;    // a topic that was deleted with records
@@ -35,6 +36,10 @@ struct KeyCounts {
 void count_keys(const Run& run, const Evidence& evidence, const checkers::PartitionState& partition,
                 KeyCounts& out) {
   const checkers::TransactionLedger& ledger = run.suite().state().transactions();
+  std::set<Offset> retries;
+  for (const Evidence::Duplicate& copy : evidence.duplicates) {
+    if (copy.retry && copy.partition == partition.ref) retries.insert(copy.offset);
+  }
   for (const checkers::LogEntry& entry : partition.ghost) {
     const auto outcome = ledger.outcome_at(partition, entry.base);
     const bool committed = outcome == note::TransactionOutcome::kCommitted;
@@ -59,7 +64,9 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     protocol::RecordReader reader(*batch);
     for (protocol::RecordView record; reader.next(record);) {
       if (record.key) {
-        ++keys[std::string(logarium::text_of(*record.key))][workload::uid_of(record).value_or(0)];
+        const std::string key(logarium::text_of(*record.key));
+        ++keys[key][workload::uid_of(record).value_or(0)];
+        if (retries.contains(record.offset)) ++out.retries[key];
       } else if (committed) {
         ++out.keyless;
       }
@@ -167,7 +174,7 @@ std::string keys_text(const std::vector<std::string>& keys) {
 // Why the result cannot be judged; empty if it can.
 std::string doubt_about(const PipelineResult& result, const KeyCounts& inputs,
                         const KeyCounts& outputs, bool lab, std::int64_t superseded,
-                        std::int64_t of_open) {
+                        std::int64_t retries, std::int64_t of_open) {
   using Times = scenario::Outputs::Times;
   const Times times = result.expected.times;
   if (!inputs.undecided.empty()) return inputs.undecided;
@@ -177,8 +184,17 @@ std::string doubt_about(const PipelineResult& result, const KeyCounts& inputs,
   if (const std::string& topic = inputs.deleted.empty() ? outputs.deleted : inputs.deleted;
       !topic.empty() && !anew)
     return topic + " was deleted with its records";
-  if (!inputs.compacted.empty() && superseded > 0 && superseded == result.missing &&
-      !result.repeats_too_often() && times != Times::kAtMostOnce) {
+  const bool only_missing =
+      result.missing > 0 && !result.repeats_too_often() && times != Times::kAtMostOnce;
+  if (only_missing && retries == result.missing) {
+    return fmt::format(
+        "every key has an output, and the {} be {} that a producer's retry stored "
+        "(enable.idempotence)",
+        retries == 1 ? "input without its own may"
+                     : fmt::format("{} inputs without their own may", retries),
+        retries == 1 ? "a copy" : "copies");
+  }
+  if (only_missing && !inputs.compacted.empty() && superseded == result.missing) {
     return fmt::format("compaction of {} may have removed the {} inputs without an output",
                        inputs.compacted, superseded);
   }
@@ -208,8 +224,15 @@ std::string PipelineResult::problem() const {
   if (!undecided.empty()) return {};
   std::vector<std::string> parts;
   if (missing > 0 && expected.times != Times::kAtMostOnce) {
-    parts.push_back(fmt::format("{} of {} inputs {} no output, such as key {}", missing, inputs,
-                                missing == 1 ? "has" : "have", keys_text(missing_keys)));
+    parts.push_back(fmt::format("{} of {} inputs {} no output{}, such as key {}", missing, inputs,
+                                missing == 1 ? "has" : "have",
+                                sharing == 0   ? ""
+                                : missing == 1 ? " of its own"
+                                               : " of their own",
+                                keys_text(missing_keys)));
+    if (sharing > 0)
+      parts.push_back(
+          fmt::format("for {} of them another input with the same key has one", sharing));
   }
   if (of_aborted > 0 && repeats_too_often()) {
     parts.push_back(fmt::format("{} {} only an aborted input, such as key {} (see isolation.level)",
@@ -230,6 +253,7 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   const KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
+  std::int64_t retries = 0;     // of those, as many as their key has copies from retries
   std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
   const RecordCounts none;
@@ -253,6 +277,8 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
     out.repeated += balance.repeated;
     out.by_totals |= balance.by_totals;
     if (has_output) superseded += balance.missing;
+    if (has_output && inputs.retries.contains(key))
+      retries += std::min(balance.missing, inputs.retries.at(key));
     if (balance.missing > 0 && out.missing_keys.size() < kKeysShown)
       out.missing_keys.push_back(key);
     if (balance.repeated > 0 && out.repeated_keys.size() < kKeysShown)
@@ -266,7 +292,8 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
                                  : out.unmatched) += total_of(records);
     if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
   }
-  out.undecided = doubt_about(out, inputs, outputs, evidence.lab, superseded, of_open);
+  if (evidence.real_clients) out.sharing = superseded;
+  out.undecided = doubt_about(out, inputs, outputs, evidence.lab, superseded, retries, of_open);
   return out;
 }
 

@@ -23,7 +23,8 @@ struct PipelineResult {
   // Outputs of aborted inputs, and those that belong to no input in the log.
   std::int64_t of_aborted = 0, unmatched = 0;
   std::vector<std::string> aborted_keys = {};
-  bool by_totals = false;  // keys repeat, and outputs do not show which input they are of
+  bool by_totals = false;    // keys repeat, and outputs do not show which input they are of
+  std::int64_t sharing = 0;  // in a lab: those of `missing` whose key has an output
 
   // What is not as expected, in a sentence; empty when all is, or when it is undecided.
   [[nodiscard]] std::string problem() const;

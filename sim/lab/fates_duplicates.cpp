@@ -95,7 +95,8 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     std::int32_t times = 0;
   };
   std::unordered_map<std::uint64_t, Seen> seen;
-  std::vector<std::uint64_t> kinds;  // of the copies
+  std::unordered_map<std::uint64_t, std::int32_t> alike;  // by identity, of repeated records
+  std::vector<std::uint64_t> kinds;                       // of the copies
   each_stored([&](const StoredRecord& stored) {
     if (!stored.visible) return;
     const Fate* fate = find(stored.identity);
@@ -105,10 +106,11 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     if (unique) ++(part ? out.compared : out.without)[stored.topic];
     if (!part && repeated == nullptr) return;
     const std::uint64_t kind = kind_of(stored, part);
+    const bool retry = repeated != nullptr && ++alike[stored.identity] > repeated->sent();
     const Place here{stored.partition.ref.partition, stored.record.offset, !stored.record.value};
     Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
     if (++one.times <= (part ? 1 : repeated->sent())) return;
-    out.copies.push_back({stored.partition.ref, stored.record.offset});
+    out.copies.push_back({stored.partition.ref, stored.record.offset, {}, retry});
     kinds.push_back(kind);
     if (out.examples.size() < kExamplesMax) {
       out.examples.push_back(twice_text(stored, unique, one.first, repeated));
