@@ -141,13 +141,13 @@ Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string>
       with_lost_copy_.insert(fate.identity);
   }
   // kafka-python keeps the timestamp when it retries. A second copy stays a duplicate, though.
-  for (const Sending& sending : restamped_) {
+  for (const Sending& sending : doubtful_) {
     const Fate& fate = *find(sending.identity);
     if (attempt_of(sending).client->kafka_python && fate.stored <= fate.sent())
       with_new_records_.insert(fate.identity);
   }
   if (with_lost_copy_.empty() && with_new_records_.empty()) return;
-  restamped_.clear();
+  doubtful_.clear();
   fates_.clear();
   records_.clear();
   gather_sent();
@@ -214,10 +214,43 @@ std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendi
   return out;
 }
 
+// Those of one identity that were refused in a burst of equal records with one timestamp, after
+// which their client never paused. A retry comes after a backoff, so they may have been given up.
+std::set<Fates::Sending> Fates::followed_at_once(std::span<const Sending> sendings) const {
+  constexpr Duration kBackoffMin = milliseconds(5);
+  if (sendings.size() < 3) return {};
+  struct Burst {
+    std::map<std::uint32_t, int> records;  // by attempt
+    int succeeded = 0;
+    std::uint32_t after_pause = 0;  // the last such attempt
+    Instant ended = kNever;
+  };
+  std::map<std::pair<NodeIndex, std::uint64_t>, Burst> bursts;
+  for (const Sending& sending : sendings) {
+    const Attempt& attempt = attempt_of(sending);
+    Burst& burst = bursts[{attempt.client->node, sending.stamped}];
+    if (attempt.sent > burst.ended && attempt.sent - burst.ended > kBackoffMin)
+      burst.after_pause = sending.attempt;
+    burst.ended = attempt.ended;
+    ++burst.records[sending.attempt];
+    burst.succeeded += has_failed(attempt) ? 0 : 1;
+  }
+  std::set<Sending> out;
+  for (const Sending& sending : sendings) {
+    const Attempt& attempt = attempt_of(sending);
+    const Burst& burst = bursts.at({attempt.client->node, sending.stamped});
+    if (attempt.outcome == Attempt::Outcome::kRefused && !attempt.batch.has_producer_id() &&
+        burst.after_pause <= sending.attempt && burst.succeeded > burst.records.at(sending.attempt))
+      out.insert(sending);
+  }
+  return out;
+}
+
 // Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
 void Fates::add_records(std::span<const Sending> sendings) {
   const std::size_t first = records_.size();
   const std::set<Sending> given_up = possibly_given_up(sendings);
+  const std::set<Sending> in_burst = followed_at_once(sendings);
   const bool alone = is_one_record(sendings);
   // A record that is yet to come again with its sequence has no other repetition.
   std::map<Sequence, int> to_come;
@@ -242,7 +275,8 @@ void Fates::add_records(std::span<const Sending> sendings) {
                earlier->first.second <= attempt.sent &&
                records_[earlier->second].last.attempt != sending.attempt) {
       index = repeatable.extract(earlier).mapped();
-      if (given_up.contains(records_[index].last)) restamped_.push_back(records_[index].last);
+      const Sending& last = records_[index].last;
+      if (given_up.contains(last) || in_burst.contains(last)) doubtful_.push_back(last);
     }
     if (index < records_.size()) {
       Record& record = records_[index];
@@ -361,7 +395,7 @@ void Fates::add_writes_to(history::History& history) const {
 
 // Content that is sent only until it succeeds is one record, whoever has retried it.
 void Fates::add_doubtful_retries_to(run::Evidence& evidence) const {
-  for (const Sending& sending : restamped_) {
+  for (const Sending& sending : doubtful_) {
     if (find(sending.identity)->sent() == 1) continue;
     const Attempt& attempt = attempt_of(sending);
     auto& doubts = evidence.doubtful_retries[{attempt.client->node.value(), *attempt.topic}];
@@ -383,6 +417,35 @@ void Fates::add_doubtful_retries_to(run::Evidence& evidence) const {
         "{} did not repeat a failed retry; its records are stored, and count as acknowledged "
         "unless its limit on retries was reached",
         run::client_name(run_, last.client->node.value()))));
+  }
+}
+
+void Fates::add_unstored_to(run::Evidence& evidence) const {
+  std::map<std::pair<history::ClientId, std::string>, std::int64_t> unstored;
+  std::map<std::uint64_t, std::int32_t> counted;  // by identity
+  for (const Record& record : records_) {
+    const Attempt& last = attempt_of(record.last);
+    if (last.outcome != Attempt::Outcome::kUnknown && last.outcome != Attempt::Outcome::kOpen)
+      continue;
+    const Fate& fate = *find(record.last.identity);
+    if (counted[fate.identity]++ < fate.sent() - fate.failed - fate.stored)
+      ++unstored[{last.client->node.value(), *last.topic}];
+  }
+  for (const auto& [of, records] : unstored) {
+    evidence.uncounted.push_back({"failed", of.second, "", {of.first}, records});
+    evidence.remarks.push_back(printable(fmt::format(
+        "{} got no response for {} record{} that {} not in {}; \"failed\" leaves that out",
+        run::client_name(run_, of.first), records, records == 1 ? "" : "s",
+        records == 1 ? "is" : "are", of.second)));
+  }
+  // The equal record that followed may be no retry.
+  for (const Sending& sending : doubtful_) {
+    const Attempt& attempt = attempt_of(sending);
+    const Fate& fate = *find(sending.identity);
+    if (attempt.outcome == Attempt::Outcome::kUnknown && fate.sent() > 1 &&
+        fate.stored <= fate.sent())
+      evidence.uncounted.push_back(
+          {"failed", *attempt.topic, "", {attempt.client->node.value()}, 1});
   }
 }
 

@@ -90,6 +90,8 @@ class Fates {
   // One Write for each record.
   void add_writes_to(history::History& history) const;
   void add_doubtful_retries_to(run::Evidence& evidence) const;
+  // Records with an unknown outcome that are not in the log. Their sends may have failed.
+  void add_unstored_to(run::Evidence& evidence) const;
   // See run::SplitBatch.
   bool split(const checkers::PartitionState& partition, const checkers::LogEntry& entry,
              const history::Stored& whole, std::vector<history::Stored>& out) const;
@@ -113,6 +115,7 @@ class Fates {
   [[nodiscard]] bool is_one_record(std::span<const Sending> sendings) const;
   [[nodiscard]] bool differ_by_timestamp(std::span<const Sending> sendings) const;
   [[nodiscard]] std::set<Sending> possibly_given_up(std::span<const Sending> sendings) const;
+  [[nodiscard]] std::set<Sending> followed_at_once(std::span<const Sending> sendings) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();
   [[nodiscard]] std::map<Ledger::Line, Ledger::Line> link_retries() const;
@@ -130,7 +133,8 @@ class Fates {
   std::vector<Record> records_;               // by identity
   std::set<std::uint64_t> with_lost_copy_;    // identities
   std::set<std::uint64_t> with_new_records_;  // identities in which a new timestamp is no retry
-  std::vector<Sending> restamped_;  // they failed, and count as retried with a new timestamp
+  // They failed, and count as retried by what may be a new record with equal content.
+  std::vector<Sending> doubtful_;
 };
 
 }  // namespace logarium::lab

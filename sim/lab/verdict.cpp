@@ -14,6 +14,7 @@
 #include "sim/judge/judge.hpp"
 #include "sim/judge/silence.hpp"
 #include "sim/lab/offset_conflicts.hpp"
+#include "sim/lab/own_assignments.hpp"
 #include "sim/lab/repeated_keys.hpp"
 #include "sim/lab/standing.hpp"
 
@@ -227,7 +228,9 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   }
   // Kafka's own clients in a scenario have an id each, and are not the application under test.
   if (evidence.clients.empty()) {
+    fates.add_unstored_to(evidence);
     add_hidden_misses(lab, reads.namesakes(), expect, evidence);
+    add_own_assignments(copy, evidence);
     for (const scenario::Outputs& one : expect.outputs)
       add_repeated_keys(lab.run(), lab.ledger(), one, evidence);
   }
