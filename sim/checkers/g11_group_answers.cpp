@@ -147,10 +147,15 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
 
   template <class Request, class Response>
   void check_write(const Exchange& e, std::string_view api, Findings& findings) const {
-    const std::string& group = e.asked<Request>().group_id;
+    check_committed(e, e.asked<Request>().group_id, api,
+                    e.response != nullptr && acknowledges(protocol::as<Response>(*e.response)),
+                    findings);
+  }
+  void check_committed(const Exchange& e, const std::string& group, std::string_view api,
+                       bool acknowledged, Findings& findings) const {
     const replica::Partition* home = e.home(coordinator::kOffsetsTopic, group);
     const LogPosition* then = e.position_on_arrival(home);
-    if (then == nullptr || !acknowledges(protocol::as<Response>(*e.response))) return;
+    if (then == nullptr || !acknowledged) return;
     findings.checked(kGroupAnswersCommitted);
     bool found = false;
     const auto take = [&found](const protocol::Batch&) { found = true; };
@@ -196,20 +201,34 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     return bytes <= config.max_message_bytes && bytes <= config.segment_bytes;
   }
 
+  static bool has_offsets(const Exchange& e, const std::string& group) {
+    const group::Shard* shard = shard_of(e, group);
+    const auto* offsets = shard == nullptr ? nullptr : shard->offsets().of(group);
+    return offsets != nullptr && std::ranges::any_of(*offsets, [](const auto& one) {
+             return one.second.latest != nullptr;
+           });
+  }
+
   void check_deletion(const Exchange& e, Findings& findings) {
     if (e.response == nullptr) {
       for (const std::string& group : e.asked<protocol::DeleteGroupsRequest>().groups_names) {
-        const group::Shard* shard = shard_of(e, group);
-        const auto* offsets = shard == nullptr ? nullptr : shard->offsets().of(group);
-        if (offsets != nullptr && std::ranges::any_of(*offsets, [](const auto& one) {
-              return one.second.latest != nullptr;
-            }))
-          not_deleted_.emplace(e.request.arrived, group);
+        check_committed(e, group, "DeleteGroups", false, findings);
+        if (has_offsets(e, group)) not_deleted_.emplace(e.request.arrived, group);
       }
       return;
     }
     for (const auto& told : protocol::as<protocol::DeleteGroupsResponse>(*e.response).results) {
-      if (not_deleted_.erase({e.request.arrived, told.group_id}) > 0 && acknowledges(told))
+      check_committed(e, told.group_id, "DeleteGroups", acknowledges(told), findings);
+      // A write that the end of its coordinator cuts off has failed.
+      if (acknowledges(told) && shard_of(e, told.group_id) == nullptr &&
+          e.asked<protocol::DeleteGroupsRequest>().groups_names.size() == 1)
+        report(findings, e.at,
+               {fmt::format("a broker that does not coordinate group {} acknowledged its deletion",
+                            told.group_id),
+                "NOT_COORDINATOR", "no error"});
+      const bool remain = not_deleted_.erase({e.request.arrived, told.group_id}) > 0 ||
+                          (e.is_immediate() && has_offsets(e, told.group_id));
+      if (remain && acknowledges(told))
         report(findings, e.at,
                {fmt::format("group {} was deleted without all of its offsets", told.group_id),
                 "a tombstone for each offset", "an offset that remains"});

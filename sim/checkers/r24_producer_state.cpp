@@ -120,6 +120,11 @@ std::optional<StateMismatch> compare_producer(const ImpliedState& implied, Produ
     return {{id, fmt::format("last timestamp {}", last.max_timestamp),
              fmt::format("{}", known.last_timestamp_ms)}};
   }
+  if (const auto marker = protocol::marker_of(last);
+      marker && known.coordinator_epoch != std::max(marker->coordinator_epoch, 0)) {
+    return {{id, fmt::format("coordinator epoch {}", marker->coordinator_epoch),
+             fmt::format("{}", known.coordinator_epoch)}};
+  }
   if (last.is_control()) return std::nullopt;
   const std::string expected =
       last_batch_text(last.base_offset, last.last_offset(), last.last_sequence());

@@ -110,6 +110,9 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     Offset offset;
     Offset segment;  // the active one
     std::int64_t bytes = 0, max_timestamp_ms = 0;
+    Offset synced = {};
+    Instant sync_due = kNever;  // by flush.ms, on the broker's clock
+    int overdue = 0;            // audits
   };
   struct Broker {
     std::set<PartitionRef> logs, changed;
@@ -156,6 +159,22 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     }
   }
 
+  // A timer runs late after a pause, so it gets a few audits.
+  static bool misses_flush_ms(const ServerStep& step, const log::Log& log, End& seen) {
+    constexpr int kAuditsMax = 3;
+    const std::int64_t flush_ms = log.identity().config->flush_ms;
+    const Instant now = step.world.clock(step.at.node).monotonic;
+    const bool moved = std::exchange(seen.synced, log.synced_end()) != log.synced_end();
+    if (moved || log.synced_end() >= log.log_end() || flush_ms > INT32_MAX ||
+        step.world.slowed(step.at.node) || step.world.disk_slowed(step.at.node)) {
+      seen.sync_due = kNever;
+      seen.overdue = 0;
+      return false;
+    }
+    seen.sync_due = std::min(seen.sync_due, now + milliseconds(flush_ms));
+    return now > seen.sync_due && step.world.disk_idle(step.at.node) && ++seen.overdue > kAuditsMax;
+  }
+
   // These configs take effect with a leader's next append.
   static void check_appends(const ServerStep& step, const replica::Partition& replica,
                             Broker& broker, Findings& findings) {
@@ -178,6 +197,10 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
           "synced its records",
           fmt::format("fewer than flush.messages={} unsynced records", config.flush_messages),
           log.log_end() - log.synced_end());
+    if (misses_flush_ms(step, log, before))
+      return wrong("synced its records",
+                   fmt::format("no unsynced records after flush.ms={}", config.flush_ms),
+                   log.log_end() - log.synced_end());
     const bool same = now.segment == before.segment;
     if (same && before.bytes > 0 &&
         now.bytes > std::max<std::int64_t>(before.bytes, config.segment_bytes))

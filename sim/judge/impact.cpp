@@ -145,8 +145,13 @@ class ImpactFinder {
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
+    const bool kraft = !run_.suite().state().has_zookeeper();
     if (const std::string_view root = row_of(cause.why).root; cause.peer && !root.empty())
-      reason.text += "; " + fmt::format(fmt::runtime(root), fmt::arg("peer", reason.peer));
+      reason.text +=
+          "; " + fmt::format(fmt::runtime(root), fmt::arg("peer", reason.peer),
+                             fmt::arg("sessions", kraft ? "the controller" : "ZooKeeper"),
+                             fmt::arg("metadata",
+                                      kraft ? "the controller" : "the controller or ZooKeeper"));
     else if (cause.peer && cause.why == Why::kNoLeader)
       reason.text += fmt::format("; {} runs, but its heartbeats to {} fail", node, reason.peer);
     else if (cause.peer && row_of(cause.why).sentence.find("{peer}") == std::string_view::npos)
@@ -160,6 +165,8 @@ class ImpactFinder {
     if (cause.why == Why::kNoLeader && cause.node && !cause.peer)
       reason.text +=
           fmt::format("; {} has restarted and waits for its old session to expire", node);
+    if (cause.restarted && !cause.peer)
+      reason.text += "; after its restart it waits for its old session to expire";
     if (!cause.detail.empty()) reason.text += fmt::format(": {}", cause.detail);
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)

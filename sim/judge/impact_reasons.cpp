@@ -167,8 +167,8 @@ bool reads_alike(Cause a, const Cause& b) {
 void drop_unneeded_controller(std::vector<Phase>& phases) {
   const Duration whole = phases.back().to - phases.front().from;
   for (auto& [from, to, cause] : phases) {
-    if (whole < cause.acts_after)
-      cause = {.why = cause.underlying, .node = cause.node, .via = cause.via, .step = cause.step};
+    if (const auto [why, node, below] = cause.underlying; whole < below)
+      cause = {.why = why, .node = node, .via = cause.via, .step = cause.step};
   }
 }
 

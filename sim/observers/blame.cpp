@@ -279,10 +279,8 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       return node && runs(*node);
     });
     std::optional<Cause> no_controller = without_controller(leader);
-    if (no_controller && leader && scene_.world.paused(*leader)) {
-      no_controller->acts_after = soonest_fencing(*leader);
-      no_controller->underlying = Why::kLeaderPaused;
-    }
+    if (no_controller && leader && scene_.world.paused(*leader))
+      no_controller->underlying = {Why::kLeaderPaused, leader, soonest_fencing(*leader)};
     if (any_runs && no_controller) return no_controller;
     const bool lacks_one = no_controller && no_controller->why != Why::kSlowDisk &&
                            no_controller->why != Why::kControllerFailover;
@@ -302,7 +300,8 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
     return Cause{.why = scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown,
                  .node = leader,
                  .advice = successor ? session_timeout(leader) : Advice{},
-                 .peer = successor ? slow_controller(*partition.leader) : std::nullopt};
+                 .peer = successor ? slow_controller(*partition.leader) : std::nullopt,
+                 .restarted = runs(*leader)};
   }
   const std::int64_t in_sync = std::popcount(partition.isr.value());
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
@@ -314,9 +313,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
     if (partition.in(partition.isr, follower.id)) continue;
     auto cause = corrupt_batch(partition, *leader, follower.node);
     if (cause && --missing == 0) return cause;
-    if (!is_active(follower.id) && heartbeats_fail(follower.node) &&
-        !silent(follower.node, *leader))
-      fenced.push_back(follower.node);
+    const bool unheard = scene_.state.has_zookeeper()
+                             ? runs(follower.node) && loses_session(follower.node)
+                             : !is_active(follower.id) && heartbeats_fail(follower.node);
+    if (unheard && !silent(follower.node, *leader)) fenced.push_back(follower.node);
   }
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;

@@ -179,8 +179,12 @@ class Blame {
   [[nodiscard]] std::optional<Cause> unserved(const PartitionState& partition,
                                               bool replicated) const;
   [[nodiscard]] std::optional<Cause> without_controller(std::optional<NodeIndex> failed) const;
+  [[nodiscard]] bool has_enough_without(const PartitionState& partition, NodeIndex leader,
+                                        NodeIndex follower) const;
   [[nodiscard]] Duration soonest_fencing(NodeIndex broker) const;
-  [[nodiscard]] std::optional<Cause> not_removed(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] std::optional<Cause> not_removed(const PartitionState& partition, NodeIndex leader,
+                                                 NodeIndex follower) const;
+  [[nodiscard]] bool is_cut_from_quorum(NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> cannot_rejoin(const PartitionState& partition,
                                                    NodeIndex leader, std::int64_t missing) const;
   [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;

@@ -141,7 +141,12 @@ Cause Blame::awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) con
 bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader,
                        NodeIndex follower) const {
   const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
-  if (controller && controller != leader && silent(leader, *controller)) return false;
+  return !(controller && controller != leader && silent(leader, *controller)) &&
+         has_enough_without(partition, leader, follower);
+}
+
+bool Blame::has_enough_without(const PartitionState& partition, NodeIndex leader,
+                               NodeIndex follower) const {
   return std::ranges::count_if(partition.replicas, [&](NodeId id) {
            const std::optional<NodeIndex> node = scene_.state.server_index(id);
            return node && node != follower && partition.in(partition.isr, id) &&
@@ -230,24 +235,32 @@ Duration Blame::soonest_fencing(NodeIndex broker) const {
                                      : config_of(broker).broker_heartbeat_interval_ms));
 }
 
-// No controller can take a follower out of the ISR that is down or not reached.
-std::optional<Cause> Blame::not_removed(NodeIndex leader, NodeIndex follower) const {
-  std::optional<Cause> cause = without_controller(follower);
-  // A broker that has stopped cannot come back without a controller.
-  if (!cause || (!runs(follower) && !scene_.world.paused(follower))) return cause;
+// From all controllers, or from all servers of ZooKeeper.
+bool Blame::is_cut_from_quorum(NodeIndex broker) const {
   const scenario::Roster& roster = scene_.driver.roster();
-  const auto is_cut_off = [&](NodeIndex server) {
-    return obstacle(follower, server) == world::Obstacle::kPartition;
-  };
-  const bool silent_to_all =
-      !runs(follower) ||
-      std::ranges::any_of(scene_.state.has_zookeeper() ? roster.zookeepers : roster.controllers,
-                          is_cut_off);
-  cause->acts_after = milliseconds(replica_lag(leader).value);
-  if (silent_to_all) cause->acts_after = std::min(cause->acts_after, soonest_fencing(follower));
-  cause->underlying =
-      runs(follower) ? of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower))
-                     : Why::kFollower;
+  return std::ranges::all_of(
+      scene_.state.has_zookeeper() ? roster.zookeepers : roster.controllers, [&](NodeIndex server) {
+        return server == broker || obstacle(broker, server) == world::Obstacle::kPartition;
+      });
+}
+
+// No controller can take a follower out of the ISR that is down, has restarted or is not reached.
+std::optional<Cause> Blame::not_removed(const PartitionState& partition, NodeIndex leader,
+                                        NodeIndex follower) const {
+  std::optional<Cause> cause = without_controller(follower);
+  if (!cause) return cause;
+  const Why own = runs(follower)
+                      ? of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower))
+                      : Why::kFollower;
+  const bool away = !runs(follower) || silent(leader, follower);
+  if (away && !has_enough_without(partition, leader, follower))
+    cause = {.why = own, .node = follower, .detail = "too few replicas are left without it"};
+  // A process that has ended cannot come back without a controller.
+  if (!away || (!runs(follower) && !scene_.world.paused(follower))) return cause;
+  Duration below = milliseconds(replica_lag(leader).value);
+  if (!runs(follower) || is_cut_from_quorum(follower))
+    below = std::min(below, soonest_fencing(follower));
+  cause->underlying = {own, follower, below};
   return cause;
 }
 
@@ -279,15 +292,16 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
     return full_window(follower, leader, Message::Direction::kResponse)
         .value_or(slow_link(leader, follower, partition.ref));
   }
-  if (auto cause =
-          reached ? corrupt_batch(partition, leader, follower) : not_removed(leader, follower))
+  if (auto cause = reached ? corrupt_batch(partition, leader, follower) : std::nullopt)
+    return *cause;
+  const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
+  if (auto cause = !reached || restarted ? not_removed(partition, leader, follower) : std::nullopt)
     return *cause;
   Cause cause{Why::kFollower, follower};
   if (runs(follower))
     cause.why = of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower));
   // A leader that cannot reach the controller cannot shrink its ISR either.
   if (loses_session(leader)) return cause;
-  const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
   if (loses_session(follower) || restarted) {
     // The leader looks for lagging followers twice within the lag time.
     const bool shrinks_first =

@@ -87,12 +87,25 @@ Cause Blame::follow(const Request& request) const {
                            partition->in(partition->isr, *blocker.node);
   if (std::optional<Cause> down =
           partition && !at_follower ? unserved(*partition, request.replicated) : std::nullopt) {
-    if (outlasts || (stuck && request.config == nullptr)) down->advice = {};
+    const bool at_former = blocker.kind == BlockerKind::kResponse &&
+                           down->why == Why::kUnderMinIsr &&
+                           stale_broker(request.client, partition, blocker.node) == broker;
+    if (outlasts || at_former || (stuck && request.config == nullptr)) down->advice = {};
     return *down;
   }
   if (auto cause = unanswered_metadata(request, broker)) return *cause;
   if (stuck) {
     const bool leads = partition != nullptr && leader_of(*partition) == broker;
+    const bool isolated = leads && stuck->why == Why::kPartitioned && is_cut_from_quorum(*broker);
+    if (auto cause = isolated ? without_controller(broker) : std::nullopt) {
+      // With a new leader the client would still have waited for its own timeout.
+      cause->underlying = {
+          Why::kPartitioned, broker,
+          std::max(
+              soonest_fencing(*broker),
+              milliseconds(request.config ? request.config->request_timeout_ms : 0) + kUnusual)};
+      return *cause;
+    }
     if (!leads || stuck->why != Why::kPartitioned) {
       stuck->advice = timeout;
     } else if (!outlasts && loses_session(*broker)) {
@@ -117,7 +130,10 @@ Cause Blame::follow(const Request& request) const {
     if (quota) return {.why = Why::kThrottled, .detail = *quota};
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
-  return or_setback(request.client, at_client(request, broker));
+  const Cause cause = or_setback(request.client, at_client(request, broker));
+  if (cause.why != Why::kRefused || cause.error != protocol::ErrorCode::kNotEnoughReplicas)
+    return cause;
+  return with_cut(cause, stale_broker(request.client, partition, blocker.node));
 }
 
 // A client sends one Metadata request at a time. Until that times out, it keeps connecting to the
@@ -189,8 +205,9 @@ std::optional<NodeIndex> Blame::stale_broker(NodeIndex client, const PartitionSt
 
 Cause Blame::with_cut(Cause cause, std::optional<NodeIndex> stale) const {
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
-  if (stale && active && stale != active &&
-      obstacle(*stale, *active) == world::Obstacle::kPartition)
+  if (!stale) return cause;
+  if ((active && stale != active && obstacle(*stale, *active) == world::Obstacle::kPartition) ||
+      (scene_.state.has_zookeeper() && is_cut_from_quorum(*stale)))
     cause.peer = stale;
   return cause;
 }

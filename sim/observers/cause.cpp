@@ -13,7 +13,7 @@ constexpr auto kAdds = WhyRow::Time::kAdds;
 constexpr auto kHides = WhyRow::Time::kHides;
 constexpr auto kSlowController = "the controller, {peer}, has a slow link to ZooKeeper";
 constexpr auto kStaleBroker =
-    "{peer} has stale metadata, because a network partition separates it from the controller";
+    "{peer} has stale metadata, because a network partition separates it from {metadata}";
 
 constexpr WhyRow kWhyRows[] = {
     {Why::kUnknown, "unknown", "cause unknown", kHides},
@@ -33,7 +33,7 @@ constexpr WhyRow kWhyRows[] = {
      "links between the controllers are slow or cut, and {peer} needs a slow one for a majority"},
     {Why::kNoCoordinator, "no coordinator", "there is no coordinator", kHides},
     {Why::kUnderMinIsr, "under min ISR", "too few replicas are in sync", kHides,
-     "{peer} runs, but its heartbeats to the controller fail"},
+     "{peer} runs, but its heartbeats to {sessions} fail"},
     {Why::kCannotRejoin, "no active controller",
      "too few replicas are in sync, and {node} cannot rejoin the ISR without an active controller",
      kHides},

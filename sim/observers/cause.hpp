@@ -189,10 +189,15 @@ struct Cause {
   // With kUnknown: the awaited request to this distant broker, or its response, is under way.
   // That is the cause unless a caller finds a limit of throughput.
   std::optional<world::NodeIndex> in_transit = {};
-  // A missing controller is no cause of a wait that is shorter than this: none would have acted.
-  // The cause of such a wait is `underlying`.
-  Duration acts_after = {};
-  Why underlying = Why::kUnknown;
+  // A missing controller is no cause of a short wait, which a controller would not have shortened.
+  struct Underlying {
+    Why why = Why::kUnknown;
+    std::optional<world::NodeIndex> node = {};
+    Duration below = {};  // it is the cause of a wait that is shorter than this
+    bool operator==(const Underlying&) const = default;
+  };
+  Underlying underlying = {};
+  bool restarted = false;  // with kLeaderDown: its next process runs
 
   bool operator==(const Cause&) const = default;
 };

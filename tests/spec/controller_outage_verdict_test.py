@@ -35,6 +35,48 @@ class ShortFaults(Case):
             self.assertEqual(wait['why'], 'quorum without majority')
 
 
+class Overlaps(Case):
+    def test_a_follower_that_has_restarted_cannot_register(self):
+        for cluster, quorum in MODES:
+            wait = write_wait(fault(10, 'crash', 'broker(2)', 5), fault(13, 'crash', quorum, 45),
+                              cluster=cluster)
+            self.assertRegex(wait['why'], 'quorum without majority|ZooKeeper without leader')
+            self.assertGreater(wait['causes'][0]['lasted_s'], 40)
+
+    def test_no_controller_could_do_without_both_followers(self):
+        wait = write_wait(fault(10, 'crash', 'controllers', 40),
+                          fault(13, 'crash', ['broker(2)', 'broker(3)'], 45))
+        self.assertIn('too few replicas are left', wait['causes'][0]['text'])
+
+    def test_an_isolated_leader_is_not_replaced(self):
+        for seconds, why in (60, 'quorum without majority'), (15, 'leader not reached'):
+            wait = write_wait(fault(10, 'crash', 'controllers', 55),
+                              fault(13, 'cut', {'from': 'broker(1)'}, seconds))
+            self.assertEqual(wait['why'], why)
+
+    def test_slow_controllers_do_not_become_followers(self):
+        wait = write_wait(fault(10, 'disk slow', {'target': 'controllers', 'by': '3s'}, 20),
+                          fault(13, 'cut', LINK, 20))
+        self.assertEqual([one['node'] for one in wait['causes']], ['broker-2'])
+
+    def test_a_leader_that_is_cut_from_zookeeper(self):
+        cut = fault(10, 'cut', {'from': 'broker(1)', 'to': 'zookeepers'}, 45)
+        for seconds, text in (4, 'separates it from'), (55, 'heartbeats to ZooKeeper fail'):
+            wait = write_wait(cut, fault(12, 'stop', 'broker(2)', seconds), cluster=MODES[1][0])
+            self.assertIn(text, wait['causes'][0]['text'])
+            self.assertNotEqual(wait['setting'], 'min.insync.replicas')
+
+    def test_a_deposed_leader_that_refuses_writes(self):
+        wait = write_wait(fault(10, 'stop', ['broker(2)', 'broker(3)'], 5),
+                          fault(13, 'cut', {'from': 'broker(1)', 'to': 'controllers'}, 45))
+        self.assertIn('broker-1 has stale metadata', wait['causes'][0]['text'])
+
+    def test_a_leader_that_has_restarted(self):
+        for seconds, said in (2, True), (20, False):
+            wait = write_wait(fault(10, 'crash', 'broker(1)', seconds))
+            self.assertEqual('after its restart' in wait['causes'][0]['text'], said)
+
+
 class SmallIsr(Case):
     def test_a_replica_that_is_back_waits_for_the_controller(self):
         for cluster, quorum in MODES:
