@@ -94,7 +94,7 @@ void ClientQuotas::release(rpc::Port& port, const metadata::Quotas& quotas,
   port.inbound.release(port.step, held,
                        time_ms > 0 ? rpc::Inbound::Then::kMute : rpc::Inbound::Then::kGoOn);
   if (time_ms <= 0) return;
-  if (held.response == nullptr) MARK("quotas: a producer with acks=0 is throttled");
+  if (held.response == nullptr) MARK("server: a producer with acks=0 is throttled");
   port.step.arm(milliseconds(time_ms),
                 handler_cookie(HandlerAsk::kUnmute, held.request.connection.value()));
 }

@@ -24,7 +24,7 @@ std::uint64_t throttled_in(const Effects& effects) {
 void Hindrances::on_event(const world::EventView& event) {
   if (quotas_) throttled_ += throttled_in(*event.effects);
   for (const std::string_view mark : event.effects->marks) {
-    if (mark == "quotas: a producer with acks=0 is throttled") ++throttled_silently_;
+    if (mark == "server: a producer with acks=0 is throttled") ++throttled_silently_;
     held_back_ = held_back_ || mark == "replica: a follower is throttled" ||
                  mark == "replica: a follower throttles itself";
   }
