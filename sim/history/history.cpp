@@ -313,6 +313,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
     reading.first_position = to;
+    reading.first_position_by = why;
     reading.compacted_at_first = partition.compacted_below;
     reading.positioned_at = now;
     if (why != Skip::kOutOfRange || partition.end == reading.end_when_wanted)

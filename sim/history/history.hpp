@@ -143,6 +143,7 @@ struct Reading {
   bool overtaken = false;         // in this wait, records that it waited for were removed
   std::optional<Offset> start;    // records below are not the reader's
   Offset first_position;
+  Skip first_position_by = Skip::kUnknown;
   Offset compacted_at_first;       // Partition::compacted_below at that time
   Instant wanted_at = kNever;      // first
   Instant positioned_at = kNever;  // first

@@ -164,11 +164,13 @@ bool reads_alike(Cause a, const Cause& b) {
   return same_cause(a, b);
 }
 
-void drop_unneeded_controller(std::vector<Phase>& phases) {
+void use_underlying_causes(std::vector<Phase>& phases) {
   const Duration whole = phases.back().to - phases.front().from;
   for (auto& [from, to, cause] : phases) {
-    if (const auto [why, node, below] = cause.underlying; whole < below)
-      cause = {.why = why, .node = node, .via = cause.via, .step = cause.step};
+    const auto [why, node, below, of_member] = cause.underlying;
+    if (whole >= below) continue;
+    cause = of_member ? Cause{why, node}
+                      : Cause{.why = why, .node = node, .via = cause.via, .step = cause.step};
   }
 }
 

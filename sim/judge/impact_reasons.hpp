@@ -12,8 +12,8 @@ namespace logarium::run {
 [[nodiscard]] bool reads_alike(Cause a, const Cause& b);
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
 [[nodiscard]] std::vector<Impact::Reason> summed(const std::vector<CauseLog::Phase>& phases);
-// Replaces a missing controller with the underlying cause if the wait was too short to need one.
-void drop_unneeded_controller(std::vector<CauseLog::Phase>& phases);
+// See Cause::Underlying.
+void use_underlying_causes(std::vector<CauseLog::Phase>& phases);
 // A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
 void join_throttled(std::vector<CauseLog::Phase>& phases);
 // TCP's backoff prolongs a network partition, and one timeout of the leader runs through both.

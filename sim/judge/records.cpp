@@ -80,15 +80,6 @@ void check_sums(Outcome& outcome, const Run& run) {
   }
 }
 
-// A tool or a transaction may commit offsets for a group that nobody reads for. That skips nothing.
-bool has_consumer(const history::History& history, const history::Reader& reader) {
-  return !reader.clients.empty() ||
-         std::ranges::any_of(history.readers(), [&reader](const history::Reader& one) {
-           return !one.clients.empty() &&
-                  (one.group == reader.group || one.resumed == reader.group);
-         });
-}
-
 void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
   const history::Writer& writer = run.history().writers()[anomaly.writer];
   const NodeIndex node(writer.client);
@@ -252,12 +243,7 @@ void account_for_records(Outcome& outcome, const Run& run, const Evidence& evide
     outcome.records.producers.push_back(
         {client_name(run, writer.client), writer, accounts.writers[i]});
   }
-  for (history::ReaderAccount& account : accounts.readers) {
-    if (evidence.lab && !has_consumer(history, history.readers()[account.reader])) {
-      account.before_start += account.skipped();
-      account.skipped_by = {};
-      account.first_skip.reset();
-    }
+  for (const history::ReaderAccount& account : accounts.readers) {
     const auto& skip = account.first_skip;
     outcome.records.consumers.push_back(
         {history.readers()[account.reader], account,

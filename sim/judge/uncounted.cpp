@@ -26,6 +26,7 @@ std::pair<Instant, Offset> first_assignment(const Run& run, const history::Reade
 }  // namespace
 
 void add_late_positions(const Run& run, Evidence& evidence) {
+  if (run.driver().faults_applied() == 0) return;
   struct Passed {
     std::int64_t records = 0;
     Duration longest;
@@ -36,7 +37,9 @@ void add_late_positions(const Run& run, Evidence& evidence) {
       continue;
     for (const auto& [id, reading] : partition.readings) {
       const auto [since, end] = first_assignment(run, run.history().readers()[id], reading, ref);
-      if (!reading.positioned || since >= reading.positioned_at) continue;
+      if (reading.first_position_by != history::Skip::kNoCommittedOffset ||
+          since >= reading.positioned_at)
+        continue;
       const Duration wait = reading.positioned_at - since;
       const std::int64_t records = reading.start.value_or(end) - end;
       if (wait <= history::kStall || records <= 0) continue;
@@ -49,7 +52,7 @@ void add_late_positions(const Run& run, Evidence& evidence) {
     evidence.uncounted.push_back(
         {"skipped", of.second, reader.group, reader.clients, passed.records});
     evidence.remarks.push_back(printable(fmt::format(
-        "{}{} got its first position in {} up to {} s after its assignment, and passed {} "
+        "{}{} got its first position in {} up to {} s after its first assignment, and passed {} "
         "written meanwhile (auto.offset.reset); \"skipped\" leaves that out",
         reader.joins ? "group " : "", reader.name, of.second, in_seconds(passed.longest, 1),
         passed.records == 1 ? "1 record" : fmt::format("{} records", passed.records))));

@@ -18,6 +18,7 @@ struct Assignees {
   std::string group, topic;
   std::vector<history::ClientId> clients = {};
   bool commit = false;  // for this topic
+  bool observe = true;  // they commit nothing at all
 };
 
 // Partitions of one topic with their records.
@@ -55,6 +56,7 @@ std::map<std::pair<std::string, std::string>, Assignees> assignees_of(const run:
                            .first->second;
       if (std::ranges::count(own.clients, reader.clients.front()) == 0)
         own.clients.push_back(reader.clients.front());
+      own.observe &= reader.group.empty();
       own.commit |= reader.reads_for_group(partition.topic);
     }
   }
@@ -95,7 +97,7 @@ void add_leftovers(const run::Run& run, const Assignees& who, run::Evidence& evi
         client, who.commit ? " of group " + who.group : "", unread.text())));
   }
   if (uncommitted.records > 0) {
-    add("lag", uncommitted.records);
+    if (!who.observe) add("lag", uncommitted.records);
     evidence.remarks.push_back(printable(fmt::format(
         "{} uses assign(), and has read {} without a commit for group {}; \"lag\" leaves that out",
         client, uncommitted.text(), who.group)));

@@ -303,24 +303,33 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
                  .peer = successor ? slow_controller(*partition.leader) : std::nullopt,
                  .restarted = runs(*leader)};
   }
+  return replicated ? under_min_isr(partition, *leader) : std::nullopt;
+}
+
+std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeIndex leader) const {
   const std::int64_t in_sync = std::popcount(partition.isr.value());
-  if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
-  const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
+  if (in_sync == std::ssize(partition.replicas)) return std::nullopt;
+  const std::int64_t min_isr = min_isr_at(scene_.world, leader, partition);
   if (in_sync >= min_isr) return std::nullopt;
-  if (auto cause = cannot_rejoin(partition, *leader, min_isr - in_sync)) return cause;
+  if (auto cause = cannot_rejoin(partition, leader, min_isr - in_sync)) return cause;
   std::vector<NodeIndex> fenced;  // only their heartbeats keep them out
   for (std::int64_t missing = min_isr - in_sync; const auto& follower : partition.states) {
     if (partition.in(partition.isr, follower.id)) continue;
-    auto cause = corrupt_batch(partition, *leader, follower.node);
+    auto cause = corrupt_batch(partition, leader, follower.node);
     if (cause && --missing == 0) return cause;
     const bool unheard = scene_.state.has_zookeeper()
                              ? runs(follower.node) && loses_session(follower.node)
                              : !is_active(follower.id) && heartbeats_fail(follower.node);
-    if (unheard && !silent(follower.node, *leader)) fenced.push_back(follower.node);
+    if (unheard && !silent(follower.node, leader)) fenced.push_back(follower.node);
   }
-  const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
+  const auto overrides = [&partition](const scenario::Topic& topic) {
+    return topic.name == partition.promise.name && !topic.implied &&
+           topic.config.contains("min.insync.replicas");
+  };
+  const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref) &&
+                               std::ranges::none_of(scene_.driver.plan().model.topics, overrides);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
-  const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, *leader);
+  const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, leader);
   Cause cause{held_back ? Why::kThrottledOutOfIsr : Why::kUnderMinIsr,
               held_back ? held_back : leader,
               Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
@@ -331,7 +340,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
     cause.detail = tls_failure(*cause.peer, scene_.driver.watch().controller());
   }
   cause.recovering = !held_back && all_replicas_run(partition);
-  return cause.recovering ? with_frozen_isr(cause, *leader) : cause;
+  return cause.recovering ? with_frozen_isr(cause, leader) : cause;
 }
 
 Cause Blame::with_frozen_isr(Cause cause, NodeIndex leader) const {

@@ -184,6 +184,14 @@ class Blame {
   [[nodiscard]] Duration soonest_fencing(NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> not_removed(const PartitionState& partition, NodeIndex leader,
                                                  NodeIndex follower) const;
+  [[nodiscard]] std::optional<Cause> not_replaced(const Request& request,
+                                                  const PartitionState& partition,
+                                                  const Cause& own) const;
+  [[nodiscard]] std::optional<Cause> without_takeover(const history::Reader& reader,
+                                                      NodeIndex owner, const Cause& own) const;
+  [[nodiscard]] std::optional<Cause> without_coordinator(const history::Reader& reader) const;
+  [[nodiscard]] std::optional<Cause> under_min_isr(const PartitionState& partition,
+                                                   NodeIndex leader) const;
   [[nodiscard]] bool is_cut_from_quorum(NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> cannot_rejoin(const PartitionState& partition,
                                                    NodeIndex leader, std::int64_t missing) const;

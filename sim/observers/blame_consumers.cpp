@@ -183,6 +183,13 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   if (owner && cause.why == Why::kBusy && stopped_polling(*owner))
     cause = of_takeover(reader, *owner, partition);
   if (cause.why == Why::kMemberStopped) return with_size_limit(cause, *cause.node);
+  const bool absent = cause.why == Why::kMemberHangs ||
+                      (owner && cause.why == Why::kPartitioned && !reaches_any(*owner));
+  if (auto blocked = absent
+                         ? without_takeover(
+                               reader, cause.why == Why::kMemberHangs ? *cause.node : *owner, cause)
+                         : std::nullopt)
+    return *blocked;
   const auto could_take_over = [&](history::ClientId other) {
     return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));
   };

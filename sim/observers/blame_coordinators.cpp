@@ -250,8 +250,11 @@ std::optional<Cause> Blame::unverified(const Request& request,
   const auto leader = request.partition ? leader_of(*request.partition) : std::nullopt;
   if (!coordinator) return std::nullopt;
   if (auto cause = leader ? cannot_connect(*leader, *coordinator) : std::nullopt) return cause;
-  if (leader && leader != coordinator && obstacle(*leader, *coordinator) != world::Obstacle::kNone)
-    return Cause{Why::kUnverified, leader};
+  if (leader && leader != coordinator &&
+      obstacle(*leader, *coordinator) != world::Obstacle::kNone) {
+    const Cause own{Why::kUnverified, leader};
+    return not_replaced(request, *state, own).value_or(own);
+  }
   const client::Blocker& blocker = request.blocker;
   const auto asked = blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
   if (!asked || blocker.kind != client::Blocker::Kind::kResponse ||
@@ -517,7 +520,11 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;
   const bool gone = !runs(producer.node) || !same;
   const Cause root = gone ? Cause{} : of_producer(producer.node, nullptr);
-  const bool has_root = !is_vague(root) && root.via && !replicates_as_usual(producer.node, root);
+  const bool waits = root.why != Why::kLinger && root.why != Why::kPartitioned &&
+                     std::ranges::count(clues_.stalled, producer.node) > 0;
+  const bool has_root =
+      !is_vague(root) && (root.via || waits) && !replicates_as_usual(producer.node, root);
+  if (root.why == Why::kPartitioned) cause.detail = "a network partition holds up its producer";
   if (has_root && !is_unanswered(root)) return in_step(root, Cause::Step::kTransaction);
   const workload::Application* application = scene_.world.application(producer.node);
   const auto* made = application == nullptr ? nullptr : application->transaction_history();

@@ -254,7 +254,9 @@ std::optional<Cause> Blame::not_removed(const PartitionState& partition, NodeInd
                       : Why::kFollower;
   const bool away = !runs(follower) || silent(leader, follower);
   if (away && !has_enough_without(partition, leader, follower))
-    cause = {.why = own, .node = follower, .detail = "too few replicas are left without it"};
+    cause = {.why = own,
+             .node = follower,
+             .detail = runs(follower) ? "" : "too few replicas are left without it"};
   // A process that has ended cannot come back without a controller.
   if (!away || (!runs(follower) && !scene_.world.paused(follower))) return cause;
   Duration below = milliseconds(replica_lag(leader).value);
@@ -264,12 +266,33 @@ std::optional<Cause> Blame::not_removed(const PartitionState& partition, NodeInd
   return cause;
 }
 
+// No controller can replace a leader that is cut off from the quorum. With a new leader the request
+// would still have waited for its own timeout, so `own` is the cause of a shorter wait.
+std::optional<Cause> Blame::not_replaced(const Request& request, const PartitionState& partition,
+                                         const Cause& own) const {
+  const NodeIndex leader = *leader_of(partition);
+  const auto successors = std::ranges::count_if(partition.replicas, [&](NodeId id) {
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    return node && node != leader && partition.in(partition.isr, id) && runs(*node) &&
+           !is_cut_from_quorum(*node);
+  });
+  if (!is_cut_from_quorum(leader) ||
+      successors < (request.replicated ? partition.effective_min_isr() : 1))
+    return std::nullopt;
+  std::optional<Cause> cause = without_controller(leader);
+  const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);
+  if (cause)
+    cause->underlying = {own.why, own.node,
+                         std::max(soonest_fencing(leader), timeout + history::kStall * 2)};
+  return cause;
+}
+
 // The ISR lacks `missing` replicas, and that many run and reach the leader.
 std::optional<Cause> Blame::cannot_rejoin(const PartitionState& partition, NodeIndex leader,
                                           std::int64_t missing) const {
   for (const NodeId id : partition.replicas) {
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
-    if (!node || partition.in(partition.isr, id) || !runs(*node) ||
+    if (!node || partition.in(partition.isr, id) || !runs(*node) || is_cut_from_quorum(*node) ||
         obstacle(*node, leader) == world::Obstacle::kPartition || --missing > 0)
       continue;
     const std::optional<Cause> root = without_controller(node);

@@ -164,14 +164,38 @@ std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex mem
   return in_step(*cause, Cause::Step::kJoin);
 }
 
-// What keeps one member from taking part in its group.
-std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
-  // The next coordinator starts all sessions anew, so until then the group waits for that one.
+// The next coordinator starts all sessions anew, so until then the group waits for that one.
+std::optional<Cause> Blame::without_coordinator(const history::Reader& reader) const {
   const PartitionState* offsets = home(group::kOffsetsTopic, reader.group);
   const std::optional<NodeIndex> coordinator = offsets ? leader_of(*offsets) : std::nullopt;
   const bool may_resume = coordinator && scene_.world.paused(*coordinator);
-  const bool holds =
-      holds_place(reader, member) && (!offsets || may_resume || !unserved(*offsets, false));
+  return offsets == nullptr || may_resume ? std::nullopt : unserved(*offsets, false);
+}
+
+// What keeps the other members from taking the partitions of an owner that is paused or cut off,
+// apart from its session. `own` is the owner's trouble.
+std::optional<Cause> Blame::without_takeover(const history::Reader& reader, NodeIndex owner,
+                                             const Cause& own) const {
+  std::vector<NodeIndex> others = members_of(reader).working;
+  std::erase_if(others,
+                [&](NodeIndex one) { return one == owner || !runs(one) || !reaches_any(one); });
+  if (others.empty()) return std::nullopt;
+  const PartitionState* offsets = home(group::kOffsetsTopic, reader.group);
+  std::optional<Cause> cause = without_coordinator(reader);
+  if (cause) cause->via = offsets->ref;
+  if (!cause && !is_still_member(scene_, reader, owner, scene_.world.now()).value_or(true)) {
+    const auto is_cut_off = [&](NodeIndex one) { return cut_off(reader, one).has_value(); };
+    cause = std::ranges::all_of(others, is_cut_off) ? cut_off(reader, others.front())
+                                                    : unwritable(offsets);
+  }
+  if (!cause) return std::nullopt;
+  cause->underlying = {own.why, own.node, milliseconds(member_timeout(reader, owner).value), true};
+  return in_step(*cause, Cause::Step::kJoin);
+}
+
+// What keeps one member from taking part in its group.
+std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
+  const bool holds = holds_place(reader, member) && !without_coordinator(reader);
   if (holds && is_stopped_static(scene_, reader, member, clues_.ends.at(member))) {
     if (!scene_.state.node(member).up)
       return Cause{Why::kMemberStopped, member, member_timeout(reader, member)};

@@ -96,16 +96,10 @@ Cause Blame::follow(const Request& request) const {
   if (auto cause = unanswered_metadata(request, broker)) return *cause;
   if (stuck) {
     const bool leads = partition != nullptr && leader_of(*partition) == broker;
-    const bool isolated = leads && stuck->why == Why::kPartitioned && is_cut_from_quorum(*broker);
-    if (auto cause = isolated ? without_controller(broker) : std::nullopt) {
-      // With a new leader the client would still have waited for its own timeout.
-      cause->underlying = {
-          Why::kPartitioned, broker,
-          std::max(
-              soonest_fencing(*broker),
-              milliseconds(request.config ? request.config->request_timeout_ms : 0) + kUnusual)};
+    if (auto cause = leads && stuck->why == Why::kPartitioned
+                         ? not_replaced(request, *partition, *stuck)
+                         : std::nullopt)
       return *cause;
-    }
     if (!leads || stuck->why != Why::kPartitioned) {
       stuck->advice = timeout;
     } else if (!outlasts && loses_session(*broker)) {

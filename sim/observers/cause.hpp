@@ -189,11 +189,12 @@ struct Cause {
   // With kUnknown: the awaited request to this distant broker, or its response, is under way.
   // That is the cause unless a caller finds a limit of throughput.
   std::optional<world::NodeIndex> in_transit = {};
-  // A missing controller is no cause of a short wait, which a controller would not have shortened.
+  // A missing controller or coordinator is no cause of a wait that is too short for it to act.
   struct Underlying {
     Why why = Why::kUnknown;
     std::optional<world::NodeIndex> node = {};
-    Duration below = {};  // it is the cause of a wait that is shorter than this
+    Duration below = {};     // it is the cause of a wait that is shorter than this
+    bool of_member = false;  // so `via` and `step` do not apply to it
     bool operator==(const Underlying&) const = default;
   };
   Underlying underlying = {};

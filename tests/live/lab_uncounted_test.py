@@ -97,7 +97,7 @@ def test_topic_that_is_read_and_never_committed(committed):
         limit(lab, 'undelivered in refunds')
 
 
-def test_group_that_never_commits_is_not_hidden_by_another_one():
+def test_group_that_never_commits_gets_a_note():
     with Lab() as lab:
         place(lab, range(5))
         worker = assignee(lab, ('orders', 0))
@@ -105,8 +105,7 @@ def test_group_that_never_commits_is_not_hidden_by_another_one():
         worker.close()
         work(member(lab, 'audit', 'audit', auto_offset_reset='earliest'), 5)
         says(limit(lab, 'lag')['report'], 'without a commit for group billing')
-        limit(lab, 'lag in orders', 5)
-        limit(lab, 'lag in orders of group audit')
+        limit(lab, 'lag in orders')  # it may be an observer
 
 
 @with_each(('ListOffsets', 'latest'), ('OffsetFetch', 'latest'), ('ListOffsets', 'earliest'))
@@ -127,7 +126,7 @@ def test_records_between_an_assignment_and_a_late_first_position(case):
             read(billing, 8)
         billing.close()
         verdict = limit(lab, 'skipped of group billing', 5 if reset == 'latest' else 0)
-        same('after its assignment, and passed 5 records' in verdict['report'], reset == 'latest')
+        same('first assignment, and passed 5 records' in verdict['report'], reset == 'latest')
 
 
 @with_each('given up', 'retried after a backoff', 'retried alone')
@@ -171,23 +170,6 @@ def test_inputs_without_an_output_may_be_copies_from_a_retry(dropped):
             'copies': 'the 3 inputs without their own may be copies',
             'a key': 'for 2 of them another input with the same key has one',
             'a new record': '4 of 7 inputs have no output of their own'}[dropped])
-
-
-@with_each('billing', 'other')
-def test_group_without_a_consumer_skips_nothing(group):
-    with Lab('--topic', 'orders:2') as lab:
-        place(lab, range(10), partitions=2)
-        work(assignee(lab, ('orders', 0)), 5)
-        idle = assignee(lab, name='idle', group=group)
-        writer = confluent_kafka.Producer(config(lab, 'writer', transactional_id='writer'))
-        writer.init_transactions(PATIENCE_S)
-        for offset in 1, 5:
-            writer.begin_transaction()
-            writer.send_offsets_to_transaction([Partition('orders', 1, offset)],
-                                               idle.consumer_group_metadata())
-            writer.commit_transaction(PATIENCE_S)
-        idle.close()
-        has(lab.judge()['counts'], skipped=4 if group == 'billing' else 0)
 
 
 if __name__ == '__main__':

@@ -54,6 +54,18 @@ class Overlaps(Case):
                               fault(13, 'cut', {'from': 'broker(1)'}, seconds))
             self.assertEqual(wait['why'], why)
 
+    def test_an_isolated_leader_without_a_successor_needs_no_controller(self):
+        for replicas, min_isr in ((1,), 1), ((1, 2), 2):
+            wait = write_wait(fault(10, 'crash', 'controllers', 55),
+                              fault(13, 'cut', {'from': 'broker(1)'}, 60),
+                              replicas=replicas, min_isr=min_isr)
+            self.assertEqual(wait['why'], 'leader not reached')
+
+    def test_a_replica_that_is_cut_from_the_controllers_does_not_wait_for_their_majority(self):
+        wait = write_wait(fault(5, 'cut', {'from': 'broker(2)', 'to': 'controllers'}, 80),
+                          fault(30, 'crash', 'majority', 40), replicas=(1, 2))
+        self.assertEqual(wait['why'], 'under min ISR')
+
     def test_slow_controllers_do_not_become_followers(self):
         wait = write_wait(fault(10, 'disk slow', {'target': 'controllers', 'by': '3s'}, 20),
                           fault(13, 'cut', LINK, 20))

@@ -51,6 +51,16 @@ class FirstPosition(unittest.TestCase):
         self.assertIn('more are in doubt', result['reasons'][0])
         self.assertTrue(self.late(faults, 'earliest')['as_expected'])
 
+    def test_a_position_that_an_operator_has_set_is_not(self):
+        error = {'api': 'ListOffsets', 'error': 'LEADER_NOT_AVAILABLE'}
+        faults = [{'at': '0s', 'for': '8s', 'error code': error},
+                  {'at': '6s', 'leave': 'members(g)'},
+                  {'at': '13s', 'reset offsets': {'group': 'g', 'topic': 't', 'to': 'latest'}},
+                  {'at': '15s', 'join': {'group': 'g'}}]
+        result = run(clients=[producer(), member(start='1s')], faults=faults, duration='200s',
+                     phases=[{'chaos': '30s'}], expect={'at most': {'skipped': 0}})
+        self.assertTrue(result['as_expected'], result['reasons'])
+
     def test_records_before_a_late_assignment_are_not(self):
         error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
         self.assertTrue(self.late([{'at': '0s', 'for': '5s', 'error code': error}])['as_expected'])
