@@ -91,7 +91,8 @@ inline constexpr Property kFollowerHighWatermark{
     "Every record below a follower's high watermark has been committed by a leader."};
 inline constexpr Property kProducerState{
     "R24", "producer state matches the log",
-    "After a restart or a truncation, a replica's producer epochs, sequences, timestamps, and open "
+    "After a restart or a truncation, a replica's producer and coordinator epochs, sequences, "
+    "timestamps, and open "
     "and aborted "
     "transactions agree with the last 32 batches of its log, or 128 with transactions. Compaction "
     "keeps a producer's last batch, and each marker whose transaction has a batch left."};
@@ -190,7 +191,8 @@ inline constexpr Property kOffsetsExpireByRule{
 
 inline constexpr Property kGroupAnswersCommitted{
     "G11", "a group coordinator answers from its committed log",
-    "A coordinator acknowledges a commit or a KIP-848 heartbeat only when its records are "
+    "A coordinator acknowledges a commit, a deletion or a KIP-848 heartbeat only when its records "
+    "are "
     "committed. OffsetFetch returns the offsets of the committed log, and no unstable one where "
     "that is asked for. A commit whose write fails can be retried, and a deleted group has no "
     "offsets. Each offset is stored with the time of its commit."};

@@ -88,6 +88,20 @@ bool is_advised(const Impact::Reason& reason, Duration held, Duration wait) {
   return applied && setting_decides(reason, wait);
 }
 
+// Whether shortening the causes before this phase would gain nothing.
+bool hides_earlier_ones(const Phase& phase, Duration wait) {
+  const Cause& cause = phase.cause;
+  const Duration lasted = phase.to - phase.from;
+  // A short request timeout or poll only rounds the wait up.
+  const bool rounds = (cause.advice.setting == "request.timeout.ms" &&
+                       milliseconds(cause.advice.value) * 2 <= wait) ||
+                      (cause.why == Why::kSlowMember && lasted * 10 <= wait);
+  const bool follows = cause.recovering && lasted < kStall * 3;
+  // With a shorter session the takeover would have been over before a brief trouble began.
+  const bool avoided = cause.underlying.of_member && lasted * 3 < cause.underlying.below * 2;
+  return row_of(cause.why).time == WhyRow::Time::kHides && !rounds && !follows && !avoided;
+}
+
 }  // namespace
 
 std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
@@ -135,14 +149,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     }
     if (phase->cause.advice.setting == known->cause.advice.setting)
       applied = applied + (phase->to - phase->from);
-    // A short request timeout or poll only rounds the wait up.
-    const Advice& advice = phase->cause.advice;
-    const Duration whole = phases.back().to - phases.front().from;
-    const bool rounds =
-        (of_request && milliseconds(advice.value) * 2 <= whole) ||
-        (phase->cause.why == Why::kSlowMember && (phase->to - phase->from) * 10 <= whole);
-    const bool follows = phase->cause.recovering && phase->to - phase->from < kStall * 3;
-    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds && !follows) {
+    if (hides_earlier_ones(*phase, phases.back().to - phases.front().from)) {
       hiding = hiding + (phase->to - phase->from);
       if (of_request) timed_out = timed_out + (phase->to - phase->from);
       if (phase->cause.step == Cause::Step::kTransaction)

@@ -7,7 +7,7 @@ import labs
 from lab_history_test import config, confluent_kafka, fetches_from, member, place, read
 from labs import (CLOSED, HIDE_ONE_REPLY, NOT_ENOUGH_REPLICAS, Lab, has, records, refusing, same,
                   says, with_each)
-from serving import PATIENCE_S, eventually
+from serving import eventually
 
 Partition = confluent_kafka.TopicPartition
 TICK = [('k', 'tick')]

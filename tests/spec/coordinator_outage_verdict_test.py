@@ -43,6 +43,12 @@ class AbsentMember(Case):
         followers = fault(10, 'crash', ['broker(5)', 'broker(6)'], 70)
         self.assertIn('__consumer_offsets-0: too few', main_cause(GROUP, self.PAUSE, followers))
 
+    def test_a_brief_trouble_at_the_end_of_the_session_does_not_hide_its_timeout(self):
+        result = incident(GROUP, self.PAUSE, fault(32, 'pause', 'broker(5)', 30))
+        member, follower = result['availability']['without_reads'][0]['causes'][:2]
+        self.assertEqual((member.get('setting'), follower['node']),
+                         ('session.timeout.ms', 'broker-5'))
+
     def test_a_successor_that_does_not_reach_the_coordinator(self):
         cause = main_cause(GROUP, fault(20, 'cut', {'from': 'client(c-1)'}, 85),
                            fault(23, 'cut', {'from': 'client(d-1)', 'to': 'broker(4)'}, 60))

@@ -242,7 +242,8 @@ class HiddenFromTheCount(Case):
                          ['inconclusive', 'pass'])
 
     def test_a_throttle_without_a_response(self):
-        fault = {'at': '1s', 'set quota': {'client.id': 'producer-1', 'producer_byte_rate': '20KB/s'}}
+        quota = {'client.id': 'producer-1', 'producer_byte_rate': '20KB/s'}
+        fault = {'at': '1s', 'set quota': quota}
         self.assertEqual(self.verdicts({'throttled responses': 0}, fault, clients=[self.ACKS_0]),
                          ['inconclusive', 'pass'])
 
