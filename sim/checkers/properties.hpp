@@ -92,10 +92,9 @@ inline constexpr Property kFollowerHighWatermark{
 inline constexpr Property kProducerState{
     "R24", "producer state matches the log",
     "After a restart or a truncation, a replica's producer and coordinator epochs, sequences, "
-    "timestamps, and open "
-    "and aborted "
-    "transactions agree with the last 32 batches of its log, or 128 with transactions. Compaction "
-    "keeps a producer's last batch, and each marker whose transaction has a batch left."};
+    "timestamps, and open and aborted transactions agree with the last 32 batches of its log, or "
+    "128 with transactions. Compaction keeps a producer's last batch, and each marker whose "
+    "transaction has a batch left."};
 inline constexpr Property kResponsesMatchLog{
     "R25", "responses match the log",
     "A broker's responses to ListOffsets, OffsetForLeaderEpoch, DeleteRecords and WriteTxnMarkers, "
@@ -192,10 +191,9 @@ inline constexpr Property kOffsetsExpireByRule{
 inline constexpr Property kGroupAnswersCommitted{
     "G11", "a group coordinator answers from its committed log",
     "A coordinator acknowledges a commit, a deletion or a KIP-848 heartbeat only when its records "
-    "are "
-    "committed. OffsetFetch returns the offsets of the committed log, and no unstable one where "
-    "that is asked for. A commit whose write fails can be retried, and a deleted group has no "
-    "offsets. Each offset is stored with the time of its commit."};
+    "are committed. OffsetFetch returns the offsets of the committed log, and no unstable one "
+    "where that is asked for. A commit whose write fails can be retried, and a deleted group has "
+    "no offsets. Each offset is stored with the time of its commit."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "

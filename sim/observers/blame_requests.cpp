@@ -87,7 +87,7 @@ Cause Blame::follow(const Request& request) const {
                            partition->in(partition->isr, *blocker.node);
   if (std::optional<Cause> down =
           partition && !at_follower ? unserved(*partition, request.replicated) : std::nullopt) {
-    const bool at_former = blocker.kind == BlockerKind::kResponse &&
+    const bool at_former = broker && blocker.kind == BlockerKind::kResponse &&
                            down->why == Why::kUnderMinIsr &&
                            stale_broker(request.client, partition, blocker.node) == broker;
     if (outlasts || at_former || (stuck && request.config == nullptr)) down->advice = {};
