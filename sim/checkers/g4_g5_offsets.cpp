@@ -184,7 +184,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     }
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
-    if (is_of_deleted_topic(state, n)) kept_.emplace(n.group, n.partition, n.offset);
+    // A member that has kept only the partition's name commits beside the one that it was given to.
+    const auto& owners = group.find(n.partition)->owners;
+    const bool shared = owners.size() > 1 && std::ranges::any_of(owners, &Owner::inherited);
+    if (shared || is_of_deleted_topic(state, n)) kept_.emplace(n.group, n.partition, n.offset);
     if (records != nullptr && n.offset > readable_end(*records) &&
         !findings.excuse(kCommitsRise, beyond_end(n.group, *records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {
@@ -208,7 +211,6 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     }
     if (!acked || n.offset >= acked->offset || !coordinates(state, group, at.node)) return;
     // The coordinator must refuse it once the partition may have had another owner.
-    const auto& owners = group.find(n.partition)->owners;
     const bool current =
         n.generation == acked->generation ||
         (group.newer && !owners.empty() && owners.back().assigned_in <= n.generation);
@@ -221,7 +223,8 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
                     (records != nullptr && came_late(records->promise.name, {})));
     std::optional<Excuse> excuse = forgotten(state, group, acked->event);
     if (overtaken) excuse = Excuse::kOvertakenCommit;
-    if (kept_.contains({n.group, n.partition, acked->offset})) excuse = Excuse::kDeletedTopic;
+    if (shared || kept_.contains({n.group, n.partition, acked->offset}))
+      excuse = Excuse::kDeletedTopic;
     if (findings.excuse(kCommitsRise, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsRise, at, findings,
          {fmt::format("the committed offset of {} in {} went back without a reset", group.text(),

@@ -504,11 +504,13 @@ const std::vector<PartitionRef>& History::destinations_of(const std::string& top
 // Offsets are committed by topic name, so a late commit applies to a re-created topic.
 Skip History::why_committed(ReaderId reader, PartitionRef ref, Offset offset) const {
   const Partition& partition = partitions_.at(ref);
-  const Reading* old = partition.predecessor ? reading(reader, *partition.predecessor) : nullptr;
   const Reading& own = partition.readings.at(reader);
-  const bool stale = old != nullptr && offset <= std::max(old->reached, old->furthest) &&
-                     (own.consumed.empty() || !own.committed);
-  if (stale) return Skip::kDeletedTopic;
+  for (auto former = partition.predecessor; former && (own.consumed.empty() || !own.committed);
+       former = partitions_.at(*former).predecessor) {
+    const Reading* old = reading(reader, *former);
+    if (old != nullptr && offset <= std::max(old->reached, old->furthest))
+      return Skip::kDeletedTopic;
+  }
   // A client may commit the position that it had before the log was truncated.
   const bool lost = offset <= own.lost_end;
   return lost ? Skip::kTruncation : Skip::kCommittedEarly;

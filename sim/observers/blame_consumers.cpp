@@ -4,6 +4,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/replica/partition.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/workload/copier_application.hpp"
@@ -21,6 +22,19 @@ bool withholds(const Cause& cause, NodeIndex consumer) {
   if (cause.why == Why::kFetchWait) return !cause.advice.setting.empty();
   if (cause.why == Why::kSlowProcess) return cause.node != consumer;
   return cause.why != Why::kUnknown && cause.why != Why::kBusy;
+}
+
+// Whether the group's stored offset has a leader epoch that the partition has not reached.
+bool is_offset_ahead(const Scene& scene, const std::string& group,
+                     const checkers::PartitionState& partition) {
+  for (const checkers::Coordinated& one : checkers::coordinated(scene.state, scene.world)) {
+    const auto* offsets = one.shard.offsets().of(group);
+    if (offsets == nullptr) continue;
+    const auto entry = offsets->find({partition.promise.name, partition.ref.partition});
+    if (entry != offsets->end() && entry->second.committed)
+      return entry->second.committed->leader_epoch > partition.leader_epoch.value();
+  }
+  return false;
 }
 
 }  // namespace
@@ -175,6 +189,11 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
     if (relay != nullptr && !relay->has_called()) return {Why::kMirrorStarting};
   }
   if (!reader.joins) return cause;
+  if (cause.why == Why::kNoMetadata && history_.partitions().at(ref).predecessor &&
+      is_offset_ahead(scene_, reader.group, partition))
+    cause.detail =
+        "it rejects all metadata as stale, because its group's offset has a leader epoch of the "
+        "deleted topic";
   if (owner && works_meanwhile(*owner, history_.reading(id, ref), cause)) cause = {Why::kBusy};
   if (const auto refusal = owner && !withholds(cause, *owner) && cause.why != Why::kSlowProcess
                                ? refused_outputs(*owner)

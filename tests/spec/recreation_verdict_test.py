@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """A topic comes back in another form, or while a member is away. Finds the program in $LOGARIUM."""
 
+import json
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import COMMITTED, Case, copier, member, producer, run
+from verdict_test import COMMITTED, SCENARIOS, Case, copier, member, producer, run
 
 UNKNOWN = 'UNKNOWN_TOPIC_OR_PARTITION'
 
@@ -16,6 +17,22 @@ def keyed(topic='t', rate='20/s', keys=100):
 def recreated(topic, partitions):
     return [fault(10, 'delete topic', topic),
             fault(10.1, 'create topic', {'name': topic, 'partitions': partitions})]
+
+
+class LateCommits(Case):
+    def test_one_with_a_higher_leader_epoch_is_the_cause_of_the_stall(self):
+        slow = member(commit='after processing', processing={'per poll': '4s'})
+        faults = [fault(2, 'stop', 'leader(t-0)', 2), *recreated('t', 1),
+                  fault(13, 'crash', 'members(g)', 1)]
+        result = run(clients=[keyed(), slow], faults=faults, duration='300s',
+                     phases=[{'chaos': '30s'}])
+        self.assertIn('a leader epoch of the deleted topic', str(result['availability']))
+        self.assertFalse(result['as_expected'])
+
+    def test_a_member_that_keeps_a_partition_by_name_may_commit_beside_its_owner(self):
+        path = SCENARIOS / 'chaos/groups.json'
+        result = run('--seed', '1192', **{**json.loads(path.read_text()), '$schema': ''})
+        self.assertEqual(result['violations'], [])
 
 
 class FewerPartitions(Case):
