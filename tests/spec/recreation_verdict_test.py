@@ -19,7 +19,7 @@ def recreated(topic, partitions):
             fault(10.1, 'create topic', {'name': topic, 'partitions': partitions})]
 
 
-class LateCommits(Case):
+class StaleCommits(Case):
     def test_one_with_a_higher_leader_epoch_is_the_cause_of_the_stall(self):
         slow = member(commit='after processing', processing={'per poll': '4s'})
         faults = [fault(2, 'stop', 'leader(t-0)', 2), *recreated('t', 1),
