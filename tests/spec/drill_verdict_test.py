@@ -45,7 +45,7 @@ class Drill(Case):
                       topics=[{'name': name, 'assignment': [[1, 2, 3]]} for name in ('in', 'out')],
                       clients=[producer('in', rate='5/s'), copier(group='g')])
         # The copier still waits for the failover, and for a request to time out.
-        self.assertRegex(text, r'tested .*: __consumer_offsets waits [34]\d\.\d s instead of 5\d')
+        self.assertRegex(text, r'tested .*: __consumer_offsets waits 41\.\d s instead of 5\d')
 
     def test_a_fix_is_tested_in_a_failure_that_leaves_the_quorum(self):
         topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 3}}
@@ -351,7 +351,7 @@ class Advice(Case):
             text = report('rack', '--seed', seed, cluster={'racks': ['a']},
                           topics=[{'name': 't', 'assignment': [[1]]}],
                           clients=[producer(rate='10/s')])
-            self.assertIn('NO GAIN (rack a lost', text)
+            self.assertIn('NO GAIN (rack a lost, extended to 120.0 s)', text)
 
     def test_each_setting_is_tested_once(self):
         members = member(count=2, config=KIP_848)
