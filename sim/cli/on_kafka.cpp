@@ -189,8 +189,9 @@ ExitCode run_on_kafka(RunVerb verb, const KafkaChoice& choice) {
                                .clients = chose(choice.clients, "java"),
                                .record = verb.record,
                                .plots = !verb.html.empty()};
-  if (verb.verify || verb.explain || verb.wire)
-    return refuse({"--verify, --explain and --wire need a run that is all simulated"});
+  if (verb.verify || verb.explains() || verb.wire)
+    return refuse(
+        {"--verify, --explain, --explain-faults and --wire need a run that is all simulated"});
   if (wanted.clients && !verb.record.empty()) return refuse({"--record needs simulated clients"});
   verb.elsewhere_arguments =
       fmt::format("{}{} --kafka-home {}", wanted.servers ? " --on kafka" : "",

@@ -256,6 +256,8 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
   run.add_flag("--explain", verb.explain,
                "Test the report's advice: run again with each setting that it names changed");
+  run.add_flag("--explain-faults", verb.explain_faults,
+               "Find out which fault causes what: run again without each of them");
   run.add_flag("--wire", verb.wire, "Serialise and parse every message");
   add_rules_on(run, verb.rules_on);
   add_settings(run, verb.settings);

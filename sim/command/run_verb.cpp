@@ -18,6 +18,7 @@
 #include "sim/command/page_file.hpp"
 #include "sim/command/run_progress.hpp"
 #include "sim/judge/experiments.hpp"
+#include "sim/judge/fault_experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/plots/page.hpp"
@@ -95,11 +96,11 @@ run::Outcome run_sites(Job& job, std::string_view purpose = {}) {
 RunVerb::Elsewhere outcome_of(Job& job) {
   const RunVerb& verb = job.verb;
   if (job.model.sites) {
-    if (verb.record.empty() && verb.html.empty() && !verb.explain && !verb.elsewhere)
+    if (verb.record.empty() && verb.html.empty() && !verb.explains() && !verb.elsewhere)
       return run_sites(job);
     complain(
-        "run: --record, --html, --explain, --on and --clients do not support a scenario with "
-        "several sites");
+        "run: --record, --html, --explain, --explain-faults, --on and --clients do not support a "
+        "scenario with several sites");
     return ExitCode::kBadInput;
   }
   const std::string text = verb.record.empty() ? "" : scenario_text(verb, job.model);
@@ -173,7 +174,12 @@ bool run_again_as_asked(Job& job, run::Outcome& outcome) {
       return job.progress.finish(run, "--explain");
     });
   }
-  if (!Interrupt::asked() || !(verb.verify || verb.explain)) return true;
+  if (verb.explain_faults) {
+    outcome.fault_experiments = run::try_without_faults(
+        *job.plan, outcome, job.options,
+        [&job](run::Run& run) { return job.progress.finish(run, "--explain-faults"); });
+  }
+  if (!Interrupt::asked() || !(verb.verify || verb.explains())) return true;
   outcome.interrupted = true;
   outcome.as_expected = false;
   if (outcome.verdict == run::Verdict::kPass) outcome.verdict = run::Verdict::kInconclusive;
@@ -206,7 +212,7 @@ ExitCode run_file(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
   if (!run_again_as_asked(job, outcome)) return ExitCode::kOwnFailure;
   runs.push_back(checked(verb, outcome));
   std::string text = verb.format == Format::kJson ? run::to_json(outcome) : run::to_text(outcome);
-  if (verb.brief && outcome.as_expected && !verb.explain) text.erase(text.find('\n') + 1);
+  if (verb.brief && outcome.as_expected && !verb.explains()) text.erase(text.find('\n') + 1);
   const bool saved =
       verb.html.empty() || write_page(verb.html, plots::to_html(outcome, model->story));
   return print(text) && saved ? exit_code_of(outcome) : ExitCode::kOwnFailure;

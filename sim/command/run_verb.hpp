@@ -41,6 +41,7 @@ struct RunVerb {
   std::string html;                   // page to write; empty: none
   bool verify = false;                // run twice and compare digests
   bool explain = false;               // run again with each setting that the report names
+  bool explain_faults = false;        // run again without each fault
   bool wire = false;                  // serialise every message
   bool rules_on = false;              // whatever the scenario switches off
   bool brief = false;                 // one line when it is as expected
@@ -55,6 +56,8 @@ struct RunVerb {
   std::string elsewhere_arguments;  // " --on kafka --kafka-home DIR"
   CiOutput ci;
   Format format = Format::kText;
+
+  [[nodiscard]] bool explains() const { return explain || explain_faults; }
 };
 [[nodiscard]] ExitCode run(const RunVerb& verb);
 

@@ -10,6 +10,7 @@
 
 #include "engine/group/coordinator.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/judge/wait_lists.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/config.hpp"
@@ -18,24 +19,6 @@
 
 namespace logarium::run {
 namespace {
-
-struct WaitList {
-  std::vector<Impact::Wait> Impact::*waits;
-  std::string_view subject;
-  // Of a list with the one slowest record: whether the report shows it.
-  bool (Impact::*shown)() const = nullptr;
-};
-constexpr std::array<WaitList, 9> kWaitLists = {
-    {{&Impact::unwritable, "writes to {partition}"},
-     {&Impact::unreadable, "reads of {partition} by {who}"},
-     {&Impact::uncommitted, "transactions of {who}"},
-     {&Impact::unacknowledged, "writes of {who} to {partition}"},
-     {&Impact::offset_commits, "offset commits of {who}"},
-     {&Impact::unreplicated, "new records of {partition}"},
-     {&Impact::longest_write, "the longest writes", &Impact::has_slow_write},
-     {&Impact::longest_replication, "the oldest uncommitted records",
-      &Impact::has_slow_replication},
-     {&Impact::longest_read, "the oldest unread records", &Impact::has_slow_read}}};
 
 // The wait in which a setting had its greatest part.
 struct Claim {
@@ -221,11 +204,6 @@ Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
 
-std::string subject_of(const Claim& claim, const std::string& place) {
-  return fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", claim.wait->who),
-                     fmt::arg("partition", place));
-}
-
 // For how long `other` had the causes of `like`.
 Duration time_like(const Impact::Wait& other, const Impact::Wait& like) {
   Duration out;
@@ -273,7 +251,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   out.to = value_text(advice, value);
   const scenario::Model resolved = scenario::resolve(model, before.seed).model;
   out.settings = settings_for(resolved, advice, value);
-  out.subject = subject_of(claim, fmt::format("{}-{}", wait.topic, wait.partition));
+  out.subject = claim.list->subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition));
   out.before = wait.total;
   const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
   if (!changed) {
@@ -297,7 +275,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   }
   if (const Duration moved = moved_wait(resolved, claim, before.impact, after.impact);
       out.after < out.before && moved > out.after + history::kStall) {
-    out.subject = subject_of(claim, wait.topic);
+    out.subject = claim.list->subject(wait.who, wait.topic);
     out.after = moved;
     longest = longest_stretch(wait);
   }
@@ -331,8 +309,7 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   std::map<std::string_view, Claim> claims;
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
-      if (list.waits == &Impact::unacknowledged && !wait.stuck() && !wait.lingers()) continue;
-      if (list.shown != nullptr && !(outcome.impact.*list.shown)()) continue;
+      if (!list.reports(outcome.impact, wait)) continue;
       for (const Impact::Reason& reason : wait.reasons) {
         if (reason.cause.advice.setting.empty()) continue;
         Claim& claim = claims[reason.cause.advice.setting];

@@ -165,8 +165,7 @@ class ImpactFinder {
     if (cause.why == Why::kNoLeader && cause.node && !cause.peer)
       reason.text +=
           fmt::format("; {} has restarted and waits for its old session to expire", node);
-    if (cause.restarted && !cause.peer)
-      reason.text += "; after its restart it waits for its old session to expire";
+    if (!cause.session.empty() && !cause.peer) reason.text += fmt::format("; {}", cause.session);
     if (!cause.detail.empty()) reason.text += fmt::format(": {}", cause.detail);
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)

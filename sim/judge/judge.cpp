@@ -13,6 +13,7 @@
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/judge/counts.hpp"
+#include "sim/judge/fault_experiments.hpp"
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/happenings.hpp"
 #include "sim/judge/idle_faults.hpp"
@@ -116,13 +117,9 @@ bool is_traffic(std::string_view count) {
   return count == "acked" || count == "sent with acks=0" || count == "consumed";
 }
 
-std::string amount_text(std::string_view name, std::int64_t seen) {
-  return scenario::counts_time(name) ? to_string(milliseconds(seen)) : std::to_string(seen);
-}
-
 // Whole seconds come with the time that the report shows, in more digits if it looks whole there.
 std::string seen_text(const Counter& counter, std::string_view name, std::int64_t seen) {
-  if (!scenario::counts_seconds(name) || seen == 0) return amount_text(name, seen);
+  if (!scenario::counts_seconds(name) || seen == 0) return scenario::amount_text(name, seen);
   const Duration time = counter.time_of(scenario::parse_count_name(name).value());
   int digits = 1;
   while (digits < 9 && in_seconds(time, digits) == in_seconds(seconds(seen - 1), digits)) ++digits;
@@ -144,10 +141,10 @@ std::optional<Reason> doubt_of(const Outcome& outcome, const Run& run, const Cou
   const bool at_most = bound == Bound::kAtMost;
   if (at_most ? seen <= limit || least > limit : seen < limit || least >= limit)
     return std::nullopt;
-  return Reason{
-      fmt::format("cannot decide \"at {} {}\"", at_most ? "most" : "least",
-                  scenario::count_text(name, limit)),
-      fmt::format("it is between {} and {}", amount_text(name, least), amount_text(name, seen))};
+  return Reason{fmt::format("cannot decide \"at {} {}\"", at_most ? "most" : "least",
+                            scenario::count_text(name, limit)),
+                fmt::format("it is between {} and {}", scenario::amount_text(name, least),
+                            scenario::amount_text(name, seen))};
 }
 
 // What the scenario wants to have happened and did not, and the expectations that cannot be
@@ -199,7 +196,7 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     if (seen > most || seen + in_doubt <= most) continue;
     out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
                                scenario::count_text(name, most), seen_text(counter, name, seen),
-                               amount_text(name, in_doubt))});
+                               scenario::amount_text(name, in_doubt))});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;
@@ -455,6 +452,7 @@ Outcome judge(const Run& run, const Evidence& given) {
   outcome.groups = group_reports(run, values);
   outcome.timeline = timeline_of(run, outcome);
   outcome.fault_effects = fault_effects_of(run);
+  outcome.applied_faults = applied_faults_of(run);
   // A lab says more about its faults: what came nearest to matching.
   if (!evidence.lab && !evidence.interrupted) outcome.idle_faults = idle_faults_of(run);
   for (const scenario::Outputs& pipeline : plan.model.expect.outputs) {

@@ -2,6 +2,8 @@
 // Outcome: what came of one run, as plain data. sim/report renders it, and reads
 // nothing else. The verdict is the raw one; `as_expected` compares it with the scenario's `expect`.
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -96,6 +98,36 @@ struct Experiment {
   std::vector<std::string> side_effects;  // that verdict, and the counts that got notably worse
 };
 
+// A fault of the scenario, with each time that it was applied.
+struct AppliedFault {
+  struct Strike {
+    Duration at;                                         // since ready
+    std::array<std::vector<world::NodeIndex>, 3> nodes;  // its target, from and to
+  };
+  std::string name;
+  std::vector<Strike> strikes;
+};
+
+// What differs in the same run without one fault.
+struct FaultExperiment {
+  struct Wait {
+    std::string subject;
+    Duration before, after;  // in all; 0 if it never lasted for more than a second
+    [[nodiscard]] Duration change() const { return std::max(before - after, after - before); }
+  };
+  struct Count {
+    std::string name;
+    std::int64_t before = 0, after = 0;
+  };
+  std::optional<std::size_t> origin;  // its place in the scenario; empty: all were left out
+  std::string fault;
+  std::vector<std::string_view> violations_gone = {}, violations_new = {};
+  std::vector<Count> counts = {};
+  // Waits of one kind that change in the same direction stand together, the greatest change first.
+  std::vector<std::vector<Wait>> waits = {};
+  std::vector<std::string> faults_gone = {}, faults_changed = {};
+};
+
 inline constexpr checkers::Property kEnsure{
     "ENSURE", "an assertion of the program holds",
     "An internal assertion must hold. If one fails, Logarium itself has a bug."};
@@ -134,14 +166,16 @@ struct Outcome {
   std::map<std::string, std::int64_t> start_up_counts;  // their part that the text leaves out
   std::map<std::string, std::uint64_t> fault_effects;   // by kind, those above 0
   std::vector<IdleFault> idle_faults;
+  std::map<std::size_t, AppliedFault> applied_faults;  // by their place in the scenario
   std::vector<Happening> timeline;
   std::string plots;  // plots::encode(); empty unless a caller has collected them
   Impact impact;
   Records records;
   std::vector<Copied> copied;
   std::vector<PipelineResult> pipelines;
-  std::optional<std::vector<Experiment>> experiments;  // of `run --explain`
-  std::vector<GroupReport> groups;                     // of consumers
+  std::optional<std::vector<Experiment>> experiments;             // of `run --explain`
+  std::optional<std::vector<FaultExperiment>> fault_experiments;  // of `run --explain-faults`
+  std::vector<GroupReport> groups;                                // of consumers
   std::uint64_t violation_count = 0;
   std::vector<checkers::Violation> violations;
   std::vector<checkers::PropertyResult> properties;  // empty when an ENSURE ended the run

@@ -280,7 +280,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
     });
     std::optional<Cause> no_controller = without_controller(leader);
     if (no_controller && leader && scene_.world.paused(*leader))
-      no_controller->underlying = {Why::kLeaderPaused, leader, soonest_fencing(*leader)};
+      no_controller->underlying = {Why::kLeaderPaused, leader, latest_fencing(*leader)};
     if (any_runs && no_controller) return no_controller;
     const bool lacks_one = no_controller && no_controller->why != Why::kSlowDisk &&
                            no_controller->why != Why::kControllerFailover;
@@ -297,11 +297,12 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       return Cause{
           Why::kLeaderDown, leader, {"controlled.shutdown.enable", Advice::Scope::kBroker, 0, 1}};
     if (!leader) return leaderless(partition, successor);
-    return Cause{.why = scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown,
-                 .node = leader,
-                 .advice = successor ? session_timeout(leader) : Advice{},
-                 .peer = successor ? slow_controller(*partition.leader) : std::nullopt,
-                 .restarted = runs(*leader)};
+    return Cause{
+        .why = scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown,
+        .node = leader,
+        .advice = successor ? session_timeout(leader) : Advice{},
+        .peer = successor ? slow_controller(*partition.leader) : std::nullopt,
+        .session = runs(*leader) ? "after its restart it waits for its old session to expire" : ""};
   }
   return replicated ? under_min_isr(partition, *leader) : std::nullopt;
 }

@@ -181,7 +181,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> without_controller(std::optional<NodeIndex> failed) const;
   [[nodiscard]] bool has_enough_without(const PartitionState& partition, NodeIndex leader,
                                         NodeIndex follower) const;
-  [[nodiscard]] Duration soonest_fencing(NodeIndex broker) const;
+  [[nodiscard]] Duration latest_fencing(NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> not_removed(const PartitionState& partition, NodeIndex leader,
                                                  NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> not_replaced(const Request& request,

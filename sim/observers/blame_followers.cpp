@@ -227,12 +227,13 @@ std::optional<NodeIndex> Blame::throttled_out_of_isr(const PartitionState& parti
   return possible >= partition.effective_min_isr() ? found : std::nullopt;
 }
 
-// How long a silent broker keeps its session at least. It runs from the last heartbeat.
-Duration Blame::soonest_fencing(NodeIndex broker) const {
-  const std::int64_t session = session_timeout(broker).value;
-  return milliseconds(session - (scene_.state.has_zookeeper()
-                                     ? session / 3
-                                     : config_of(broker).broker_heartbeat_interval_ms));
+// How long a silent broker keeps its session at most. ZooKeeper ends sessions once per tick.
+Duration Blame::latest_fencing(NodeIndex broker) const {
+  const scenario::Cluster& cluster = scene_.driver.plan().model.cluster;
+  const Duration session = milliseconds(session_timeout(broker).value);
+  if (!cluster.has_zookeeper()) return session + kUnusual;
+  const Duration tick = cluster.tick_time.duration();
+  return std::clamp(session, tick * 2, tick * 20) + tick;
 }
 
 // From all controllers, or from all servers of ZooKeeper.
@@ -259,9 +260,12 @@ std::optional<Cause> Blame::not_removed(const PartitionState& partition, NodeInd
              .detail = runs(follower) ? "" : "too few replicas are left without it"};
   // A process that has ended cannot come back without a controller.
   if (!away || (!runs(follower) && !scene_.world.paused(follower))) return cause;
-  Duration below = milliseconds(replica_lag(leader).value);
+  // The leader asks for a smaller ISR within one and a half times the lag time.
+  const replica::Partition* led = led_at(scene_, leader, partition.ref);
+  if (led != nullptr && led->leading().isr().in_flight()) return cause;
+  Duration below = milliseconds(replica_lag(leader).value * 3 / 2) + kUnusual;
   if (!runs(follower) || is_cut_from_quorum(follower))
-    below = std::min(below, soonest_fencing(follower));
+    below = std::min(below, latest_fencing(follower));
   cause->underlying = {own, follower, below};
   return cause;
 }
@@ -283,7 +287,7 @@ std::optional<Cause> Blame::not_replaced(const Request& request, const Partition
   const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);
   if (cause)
     cause->underlying = {own.why, own.node,
-                         std::max(soonest_fencing(leader), timeout + history::kStall * 2)};
+                         std::max(latest_fencing(leader), timeout + history::kStall * 2)};
   return cause;
 }
 

@@ -198,7 +198,9 @@ struct Cause {
     bool operator==(const Underlying&) const = default;
   };
   Underlying underlying = {};
-  bool restarted = false;  // with kLeaderDown: its next process runs
+  // A literal about the session of `node`. Unlike `detail` it makes no other cause: a wait has that
+  // of the last look.
+  std::string_view session = {};
 
   bool operator==(const Cause&) const = default;
 };

@@ -293,6 +293,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
   }
   for (const Note& note : event.effects->notes) {
     if (kWithClues.has(note.index())) on_note(scene, event.node, note);
+    if (RenewedSessions::kNotes.has(note.index())) sessions_.on_note(scene, event.node, note);
     if (note.is<note::ErrorInjected>()) on_injected(event, note);
   }
 }
@@ -398,10 +399,10 @@ CauseLog::Party CauseLog::party_of(const history::Committer& who) {
 }
 
 void CauseLog::add(const Party& party, const Cause& found, Instant now) {
-  const Cause cause =
-      found.why == Why::kUnknown && found.in_transit
-          ? Cause{Why::kSlowNetwork, found.in_transit, {}, {}, found.via, found.step}
-          : found;
+  Cause cause = found.why == Why::kUnknown && found.in_transit
+                    ? Cause{Why::kSlowNetwork, found.in_transit, {}, {}, found.via, found.step}
+                    : found;
+  sessions_.add_to(cause);
   std::vector<Phase>& phases = seen_.get(party).value;
   if (phases.empty() || phases.back().cause != cause) phases.push_back({now, now, cause});
   phases.back().to = now;

@@ -13,6 +13,7 @@
 #include "engine/base/note_transaction.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/observers/client_feed.hpp"
+#include "sim/observers/renewed_sessions.hpp"
 
 namespace logarium::run {
 
@@ -75,6 +76,7 @@ class CauseLog {
     bool is_static = false;
   };
   Clues clues_;
+  RenewedSessions sessions_;
   // The event in which a broker last took each client's lookup of a transaction coordinator.
   std::map<NodeIndex, std::uint64_t> producer_lookups_;
   std::map<NodeIndex, Member> members_;      // simulated ones that run

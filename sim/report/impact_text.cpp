@@ -4,12 +4,15 @@
 #include <algorithm>
 #include <functional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "sim/judge/experiments.hpp"
+#include "sim/judge/fault_experiments.hpp"
 #include "sim/report/sections.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::run {
 namespace {
@@ -21,6 +24,9 @@ std::string brief(Duration time) {
   if (time < milliseconds(1)) return to_string(time);
   return fmt::format("{} ms", (time + microseconds(500)).whole_ms());
 }
+
+// Shorter waits are not recorded.
+std::string wait_length(Duration time) { return time == Duration{} ? "at most 1 s" : brief(time); }
 
 std::vector<const Impact::Reason*> main_reasons(const Impact::Wait& wait) {
   std::vector<const Impact::Reason*> shown;
@@ -160,6 +166,42 @@ std::string latency_text(std::string_view kind, const Impact::Latency& latency) 
                      brief(latency.max));
 }
 
+// "a, b, c and 2 more"
+std::string first_of(const std::vector<std::string>& names) {
+  const std::size_t shown = std::min(names.size(), kReasonsShown);
+  return printable(
+      fmt::format("{}{}", fmt::join(std::span(names).first(shown), "; "),
+                  shown < names.size() ? fmt::format("; {} more", names.size() - shown) : ""));
+}
+
+std::string differences_text(const FaultExperiment& one) {
+  std::string out;
+  if (!one.violations_gone.empty())
+    out += fmt::format("    no violation of {}\n", fmt::join(one.violations_gone, ", "));
+  if (!one.violations_new.empty())
+    out += fmt::format("    a new violation of {}\n", fmt::join(one.violations_new, ", "));
+  for (const auto& [name, before, after] : one.counts)
+    out += fmt::format("    {} instead of {}\n", printable(scenario::count_text(name, after)),
+                       scenario::amount_text(name, before));
+  for (const std::vector<FaultExperiment::Wait>& alike : one.waits) {
+    const auto& [subject, before, after] = alike.front();
+    out += fmt::format("    {} wait {} instead of {}", printable(subject), wait_length(after),
+                       wait_length(before));
+    if (const std::size_t more = alike.size() - 1; more > 0)
+      out += fmt::format("; {} more such {} {}", more, more == 1 ? "wait is" : "waits are",
+                         after < before ? "shorter" : "longer");
+    out += '\n';
+  }
+  if (out.empty())
+    out =
+        fmt::format("    about the same: no wait changes by more than {}\n", to_string(kWaitNoise));
+  if (!one.faults_gone.empty())
+    out += fmt::format("    also not applied then: {}\n", first_of(one.faults_gone));
+  if (!one.faults_changed.empty())
+    out += fmt::format("    at other times or targets then: {}\n", first_of(one.faults_changed));
+  return out;
+}
+
 }  // namespace
 
 std::string timeline_text(const Outcome& outcome) {
@@ -235,7 +277,6 @@ std::string experiments_text(const Outcome& outcome) {
   std::string out = "\nExperiments\n";
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
-    const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
     out += fmt::format("  with {}: {}\n", tried_text(one.setting, one.to),
                        !one.problem.empty()
                            ? "cannot be tried: " + one.problem
@@ -243,13 +284,22 @@ std::string experiments_text(const Outcome& outcome) {
                                          one.harmful  ? "HARMFUL: "
                                          : one.effect ? (one.after > one.before ? "WORSE: " : "")
                                                       : "NO EFFECT: ",
-                                         printable(one.subject), after,
+                                         printable(one.subject), wait_length(one.after),
                                          one.of_longest ? " at a time" : "", brief(one.before)));
     out += bound_text(one.settings);
     if (one.effect && !risk_of(one.setting).empty())
       out += fmt::format("    but {}\n", risk_of(one.setting));
     for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';
   }
+  return out;
+}
+
+std::string fault_experiments_text(const Outcome& outcome) {
+  if (!outcome.fault_experiments) return {};
+  std::string out = "\nFault experiments\n";
+  if (outcome.applied_faults.empty()) out += "  no fault was applied\n";
+  for (const FaultExperiment& one : *outcome.fault_experiments)
+    out += fmt::format("  without {}:\n{}", printable(one.fault), differences_text(one));
   return out;
 }
 

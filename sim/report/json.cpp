@@ -288,6 +288,27 @@ void add_lists(const Outcome& outcome, Json& json) {
   }
 }
 
+Json fault_experiment_json(const FaultExperiment& one) {
+  Json json{{"fault", one.fault},
+            {"index", one.origin ? Json(*one.origin) : Json()},
+            {"violations_gone", one.violations_gone},
+            {"violations_new", one.violations_new},
+            {"counts", Json::object()},
+            {"waits", Json::array()},
+            {"faults_gone", one.faults_gone},
+            {"faults_changed", one.faults_changed}};
+  for (const auto& [name, before, after] : one.counts)
+    json["counts"][name] = {{"before", before}, {"after", after}};
+  for (const std::vector<FaultExperiment::Wait>& alike : one.waits) {
+    for (const auto& [subject, before, after] : alike) {
+      json["waits"].push_back({{"wait", subject},
+                               {"before_s", seconds_of(before.ns)},
+                               {"after_s", seconds_of(after.ns)}});
+    }
+  }
+  return json;
+}
+
 Json outcome_json(const Outcome& outcome) {
   Json json;
   json["scenario"] = outcome.scenario;
@@ -341,6 +362,11 @@ Json outcome_json(const Outcome& outcome) {
   for (const auto& use : outcome.excuses) json["excuses"].push_back(excuse_json(outcome, use));
   json["records"] = records_json(outcome.records);
   add_lists(outcome, json);
+  if (outcome.fault_experiments) {
+    Json& list = json["fault_experiments"] = Json::array();
+    for (const FaultExperiment& one : *outcome.fault_experiments)
+      list.push_back(fault_experiment_json(one));
+  }
   return json;
 }
 

@@ -11,6 +11,7 @@ namespace logarium::run {
 [[nodiscard]] std::string timeline_text(const Outcome& outcome);
 [[nodiscard]] std::string impact_text(const Outcome& outcome);
 [[nodiscard]] std::string experiments_text(const Outcome& outcome);
+[[nodiscard]] std::string fault_experiments_text(const Outcome& outcome);
 [[nodiscard]] std::string groups_text(const Outcome& outcome);
 // Records, Cluster, Faults and Checks.
 [[nodiscard]] std::string summary_text(const Outcome& outcome);

@@ -231,7 +231,8 @@ std::string lost_text(std::int64_t records) {
 
 std::string body_text(const Outcome& outcome) {
   std::string out = violations_text(outcome) + explained_text(outcome) + unavailable_text(outcome);
-  out += timeline_text(outcome) + impact_text(outcome) + experiments_text(outcome);
+  out += timeline_text(outcome) + impact_text(outcome) + experiments_text(outcome) +
+         fault_experiments_text(outcome);
   return out + groups_text(outcome) + summary_text(outcome) + notes_text(outcome);
 }
 

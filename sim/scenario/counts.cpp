@@ -261,6 +261,10 @@ bool counts_seconds(std::string_view name) {
   return parsed && parsed.value().count->unit == Count::kSeconds;
 }
 
+std::string amount_text(std::string_view name, std::int64_t value) {
+  return counts_time(name) ? to_string(milliseconds(value)) : std::to_string(value);
+}
+
 std::string count_text(std::string_view name, std::int64_t value) {
   const Count& count = *parse_count_name(name).value().count;
   if (count.unit == Count::kMilliseconds) {

@@ -81,6 +81,8 @@ struct CountName {
 [[nodiscard]] bool counts_time(std::string_view name);
 [[nodiscard]] bool counts_seconds(std::string_view name);
 
+// "3", or "1.5s" for a time.
+[[nodiscard]] std::string amount_text(std::string_view name, std::int64_t value);
 // "3 changes of partition leaders in orders". REQUIRES: the name parses.
 [[nodiscard]] std::string count_text(std::string_view name, std::int64_t value);
 

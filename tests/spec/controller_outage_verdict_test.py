@@ -28,6 +28,17 @@ class ShortFaults(Case):
                 self.assertEqual(wait['causes'][0]['text'], healthy['causes'][0]['text'])
                 self.assertNotIn('setting', wait['causes'][0])
 
+    def test_those_that_a_controller_might_not_have_ended_sooner(self):
+        for short in fault(5, 'pause', 'broker(1)', 8), fault(5, 'pause', 'broker(2)', 8):
+            wait = write_wait(fault(2, 'crash', 'majority', 70), short)
+            self.assertNotIn('quorum', str(wait))
+
+    def test_a_cut_waits_for_the_controller_once_the_leader_asks_for_a_smaller_isr(self):
+        healthy = write_wait(fault(5, 'cut', LINK, 60))['total_s']
+        wait = write_wait(fault(2, 'crash', 'majority', 70), fault(5, 'cut', LINK, 26))
+        self.assertLess(wait['total_s'], healthy)
+        self.assertNotIn('quorum', str(wait))
+
     def test_longer_ones_wait_for_the_controller(self):
         for long in (fault(5, 'cut', LINK, 50), fault(5, 'pause', 'broker(2)', 15),
                      fault(5, 'pause', 'broker(1)', 15)):
@@ -87,6 +98,24 @@ class Overlaps(Case):
         for seconds, said in (2, True), (20, False):
             wait = write_wait(fault(10, 'crash', 'broker(1)', seconds))
             self.assertEqual('after its restart' in wait['causes'][0]['text'], said)
+
+
+class RenewedSession(Case):
+    def test_a_failover_while_a_broker_is_silent(self):
+        for cluster, target, by in (({}, 'controller', 'a new controller'),
+                                    (MODES[1][0], 'zookeeper leader', "ZooKeeper's new leader")):
+            for silent in fault(10, 'crash', 'broker(2)', 60), fault(10, 'pause', 'broker(2)', 60):
+                alone = write_wait(silent, cluster=cluster)
+                wait = write_wait(silent, fault(16, 'crash', target, 60), cluster=cluster)
+                self.assertGreater(wait['total_s'], alone['total_s'] + 3)
+                self.assertIn(f'{by} has started its session anew', wait['causes'][0]['text'])
+
+    def test_a_failover_before_that(self):
+        wait = write_wait(fault(2, 'crash', 'broker(1)', 1), fault(5, 'crash', 'controller', 5),
+                          fault(40, 'crash', 'broker(1)', 30), replicas=(2, 1, 3))
+        self.assertEqual([one['text'].endswith('anew') for one in wait['causes']][:1], [True])
+        wait = write_wait(fault(5, 'crash', 'controller', 5), fault(20, 'crash', 'broker(1)', 30))
+        self.assertNotIn('anew', str(wait))
 
 
 class SmallIsr(Case):

@@ -49,6 +49,12 @@ class AbsentMember(Case):
         self.assertEqual((member.get('setting'), follower['node']),
                          ('session.timeout.ms', 'broker-5'))
 
+    def test_a_new_coordinator_starts_the_session_anew(self):
+        for absent in self.PAUSE, fault(20, 'crash', 'client(c-1)', 85):
+            for at, said in (10, False), (28, True):
+                cause = main_cause(GROUP, absent, fault(at, 'stop', 'broker(4)', 80))
+                self.assertEqual('a new coordinator has started its session' in cause, said, cause)
+
     def test_a_successor_that_does_not_reach_the_coordinator(self):
         cause = main_cause(GROUP, fault(20, 'cut', {'from': 'client(c-1)'}, 85),
                            fault(23, 'cut', {'from': 'client(d-1)', 'to': 'broker(4)'}, 60))
