@@ -374,6 +374,12 @@ bool ClientNode::buffer_is_full() const {
   return producer != nullptr && producer->is_full();
 }
 
+rpc::Timeouts ClientNode::timeouts() const {
+  const rpc::Timeouts &own = state_->main.outbound.timeouts(),
+                      &other = state_->writer().outbound.timeouts();
+  return own.last > other.last ? own : other;
+}
+
 bool ClientNode::commits_offsets() const {
   const auto* consumer = state_ ? std::get_if<Consumer>(&state_->main.machine) : nullptr;
   return consumer != nullptr && consumer->commits_offsets();

@@ -77,6 +77,8 @@ class ClientNode : public Node {
   // Whether it has subscribed and knows that it is no member of its group.
   [[nodiscard]] bool must_join() const;
   [[nodiscard]] bool buffer_is_full() const;
+  // Of its producer or its consumer, whichever had the last one.
+  [[nodiscard]] rpc::Timeouts timeouts() const;
   // The last refusal of its login since a broker accepted it; null without one. Valid until the
   // next step.
   [[nodiscard]] const rpc::AuthenticationFailure* authentication_failure() const;

@@ -448,6 +448,9 @@ void Outbound::on_timer(StepContext& ctx, Cookie cookie) {
   // As in Kafka an overdue answer closes the connection: later answers would be out of step.
   const bool broken = expire(link, ctx.now()) && !link.loopback;
   if (setup_over || broken) {
+    const bool connecting = link.state == State::kConnecting;
+    timeouts_ = {timeouts_.last, ctx.now(), link.peer.node, connecting,
+                 connecting ? options_.connection_setup_timeout.most : link.request_timeout};
     take_down(ctx, link, Failure::kGivenUp);
     return;
   }

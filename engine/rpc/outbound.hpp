@@ -94,6 +94,14 @@ struct AuthenticationFailure {
   std::string message;     // the server's, if it sent one
 };
 
+// The last two times that a timeout of this node ended a connection. Only reports read it.
+struct Timeouts {
+  std::optional<Instant> previous, last;
+  NodeId peer;              // of the last one
+  bool connecting = false;  // so it was the connection setup timeout
+  Duration limit;           // the request's timeout, or the longest one for the setup
+};
+
 struct OutboundOptions {
   std::string client_id;
   Backoff reconnect_backoff{milliseconds(50), milliseconds(1000)};
@@ -159,6 +167,7 @@ class Outbound {
   [[nodiscard]] const AuthenticationFailure* authentication_failure() const {
     return refusal_.get();
   }
+  [[nodiscard]] const Timeouts& timeouts() const { return timeouts_; }
   // When the peer's last reconnect backoff ended or ends; 0 if it never had one.
   [[nodiscard]] Instant backoff_end(Peer to) const;
   [[nodiscard]] bool has_failed_to_connect(Peer to) const;  // since its last connection
@@ -312,6 +321,7 @@ class Outbound {
   Ring<Reply> replies_;
   Ring<ConnectionChange> changes_;  // empty between steps
   std::shared_ptr<const AuthenticationFailure> refusal_;
+  Timeouts timeouts_;
   // By Door: the last one computed, so that a reconnect costs no PBKDF2.
   std::array<std::shared_ptr<const security::SaltedPassword>, 2> salted_;
 };

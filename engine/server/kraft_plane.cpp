@@ -138,7 +138,9 @@ class KraftPlane final : public ControlPlane {
         call.owner.close_logs(call.port);
         break;
       case BrokerLifecycle::Event::kGivenUp:
-        call.owner.exit(call.port, {false, "no controller registered this broker in time"});
+        call.owner.exit(call.port, {false,
+                                    "no controller registered this broker in time "
+                                    "(initial.broker.registration.timeout.ms)"});
         break;
     }
     return true;

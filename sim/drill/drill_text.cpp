@@ -70,7 +70,8 @@ std::string table_text(const Drill& drill, const Findings& findings) {
 std::string details_text(const Drill& drill, const Findings& findings) {
   std::string out;
   for (const auto& [index, one] : findings.rows) {
-    if (one.topics.empty() && one.reason.empty() && one.records.empty() && one.errors.empty())
+    if (one.topics.empty() && one.reason.empty() && one.records.empty() && one.errors.empty() &&
+        one.exits.empty())
       continue;
     const Failure& failure = drill.failures[index];
     out += "  " + printable(failure.title) + (failure.detail.empty() ? "" : ": ") + failure.detail +
@@ -89,6 +90,10 @@ std::string details_text(const Drill& drill, const Findings& findings) {
     }
     if (!names.empty()) out += "    topics   " + some_of(std::move(names)) + '\n';
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
+    for (const auto& [reason, servers] : one.exits) {
+      out += fmt::format("    exits    {}: {}\n", some_of({servers.begin(), servers.end()}),
+                         printable(reason));
+    }
     const std::string records = records_text(one, kMissed) + records_text(one, kDisordered);
     if (!records.empty()) out += "    records  " + records.substr(2) + '\n';
     if (!one.errors.empty()) out += "    errors   " + printable(one.errors) + '\n';

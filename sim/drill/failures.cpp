@@ -292,14 +292,17 @@ class FailureList {
     }
   }
 
-  // A restarted broker registers when its old session has timed out, and then catches up.
+  // A restarted broker registers when its old session has timed out. It is unfenced two heartbeats
+  // later, and catches up.
   void add_restart() {
-    constexpr Duration kCatchUp = seconds(11), kPerController = seconds(5);
+    constexpr Duration kCatchUp = seconds(7), kPerController = seconds(5);
     const Duration start_time = model_.cluster.start_time.duration();
-    const Duration step =
-        start_time + kCatchUp +
-        milliseconds(scenario::config_number(model_.cluster.config, "broker.session.timeout.ms",
-                                             BrokerConfig{}.broker_session_timeout_ms));
+    const auto time_of = [this](const char* name) {
+      return milliseconds(
+          scenario::config_number(model_.cluster.config, scenario::ConfigKind::kServer, name));
+    };
+    const Duration step = start_time + kCatchUp + time_of("broker.session.timeout.ms") +
+                          std::max(time_of("broker.heartbeat.interval.ms"), seconds(2)) * 2;
     Failure failure{"restart",
                     "restart",
                     "rolling restart",

@@ -27,7 +27,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_m
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
                                    outage_ms, errors, records, any_acked, p99_write_ms,
-                                   p99_end_to_end_ms, causes, settings, owners, trials, plots)
+                                   p99_end_to_end_ms, causes, exits, settings, owners, trials,
+                                   plots)
 
 namespace {
 
@@ -236,6 +237,10 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
   if (wanted.plots) collector.emplace(run);
   run.to_end();
   if (collector) out.plots = plots::encode(collector->series());
+  for (const run::Milestones::Entry& one : run.milestones().entries()) {
+    if (one.kind == run::Milestones::Entry::Kind::kExited)
+      out.exits[one.detail].insert(run.world().name(*one.node));
+  }
   run::Evidence evidence;
   evidence.warm_up = warm_up;
   return run::judge(run, evidence);

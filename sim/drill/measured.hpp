@@ -66,7 +66,8 @@ struct Measured {
   std::map<std::string, std::int64_t> records;
   bool any_acked = false;
   std::int64_t p99_write_ms = 0, p99_end_to_end_ms = 0;
-  std::vector<std::string> causes;  // of the longest wait
+  std::vector<std::string> causes;                     // of the longest wait
+  std::map<std::string, std::set<std::string>> exits;  // servers that gave up, by their reason
   // The settings that waits name, and for how long at most.
   std::map<std::string, std::int64_t> settings;
   // By setting and value, whose it is: "producer shop", "group billing", "topic orders", "brokers".

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "engine/config/value_text.hpp"
@@ -91,8 +92,28 @@ bool selects_profile(const live::PropertyLine& entry) {
 
 }  // namespace
 
+Result<Entries> logged_entries(const LoggedConfigs& logged) {
+  std::map<std::string, std::string> seen;
+  for (const LoggedConfigs::Dump& dump : logged.dumps) {
+    const std::string kind = lower_case(std::string(dump.kind));
+    if (kind != "producer" && kind != "consumer") continue;
+    for (const live::PropertyLine& entry : dump.entries) {
+      if (entry.name == "client.id") continue;
+      const auto [known, fresh] = seen.try_emplace(kind + '.' + entry.name, entry.value);
+      const bool per_instance =
+          entry.name == "group.instance.id" || entry.name == "transactional.id";
+      if (fresh || known->second == entry.value || per_instance) continue;
+      return Error{
+          fmt::format("{}: the log has several {}s that differ; give each a file of its own",
+                      entry.line, kind)};
+    }
+  }
+  Entries out;
+  for (const auto& [name, value] : seen) out.push_back({name, value});
+  return out;
+}
+
 Result<Entries> client_entries(std::string_view text, Notes& notes) {
-  if (is_client_log(text)) return logged_entries(text);
   const std::vector<SourceDocument> documents = documents_in(text);
   const bool yaml = std::ranges::any_of(documents, is_nested);
   Entries out;

@@ -7,12 +7,10 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
-#include "engine/live/properties_file.hpp"
+#include "sim/import/config_text.hpp"
 #include "sim/import/facts.hpp"
 
 namespace logarium::importer {
-
-using Entries = std::vector<live::PropertyLine>;
 
 struct ClientConfigs {
   Properties given;
@@ -28,8 +26,7 @@ struct ClientFile {
 [[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
 [[nodiscard]] Result<Entries> yaml_entries(std::string text, int first_line);
 // Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
-[[nodiscard]] bool is_client_log(std::string_view text);
-[[nodiscard]] Result<Entries> logged_entries(std::string_view text);
+[[nodiscard]] Result<Entries> logged_entries(const LoggedConfigs& logged);
 
 // Empty unless an entry begins with spring.kafka.
 [[nodiscard]] std::optional<ClientFile> from_spring(Entries entries, Notes& notes);

@@ -56,6 +56,17 @@ bool is_simulated(ConfigKind kind, const std::string& name) {
   return !names && scenario::has_config(kind, name);
 }
 
+// "acks" of "- acks=0"; else empty.
+std::string config_within(ConfigKind kind, std::string_view line) {
+  constexpr std::string_view kOfNames = "abcdefghijklmnopqrstuvwxyz0123456789._";
+  for (const std::string_view part : split(line.substr(0, line.rfind('=')), "=")) {
+    const std::string_view before = without_blanks(part);
+    std::string name(before.substr(before.find_last_not_of(kOfNames) + 1));
+    if (is_simulated(kind, name)) return name;
+  }
+  return {};
+}
+
 bool is_accepted(ConfigKind kind, const std::string& name, const std::string& value) {
   if (!is_number_or_flag(value) && std::ranges::count(kWordConfigs, name) == 0) return false;
   // Only a consumer's whole config checks its assignors.
@@ -94,6 +105,9 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
       }
     } else if (looks_like_config(name, value) || scenario::has_no_effect(name)) {
       notes.add(kLeftOut, "configs that are not simulated", name);
+    } else if (const std::string hidden = config_within(kind, name + '=' + value);
+               !hidden.empty()) {
+      notes.add(kLeftOut, "configs with other text before them on their line", hidden);
     } else {
       notes.add(kLeftOut, "entries that are empty or not named like a config of Kafka");
     }

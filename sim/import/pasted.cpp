@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "engine/config/value_text.hpp"
@@ -18,32 +17,15 @@ namespace {
 
 namespace json = scenario::json;
 
-// Without what terminals, browsers, chat programs and Markdown add.
-std::string plain_text(std::string_view text) {
-  using Change = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Change, 17> kChanges = {{{"\r\r\n", "\n"},
-                                                {"\r\n", "\n"},
-                                                {"\r", "\n"},
-                                                {"\t", " "},
-                                                {"\xc2\xa0", " "},      // no-break space
-                                                {"\xe2\x80\xaf", " "},  // a narrow one
-                                                {"\xe3\x80\x80", " "},  // ideographic space
-                                                {"\xe2\x80\x8b", ""},   // zero-width space
-                                                {"\xef\xbb\xbf", ""},   // byte order mark
-                                                {"\xef\xbc\x9a", ":"},  // full-width colon
-                                                {"\xef\xbc\x8c", ","},  // full-width comma
-                                                {"&nbsp;", " "},
-                                                {"<br>", "\n"},
-                                                {"\\_", "_"},
-                                                {"**", ""},
-                                                {"`", " "},
-                                                {"|", " "}}};
+using Change = std::pair<std::string_view, std::string_view>;
+
+std::string replaced(std::string_view text, std::initializer_list<Change> changes) {
   std::string out;
   while (!text.empty()) {
-    const auto* change = std::find_if(kChanges.begin(), kChanges.end(), [&text](const Change& one) {
+    const auto* change = std::ranges::find_if(changes, [&text](const Change& one) {
       return text.front() == one.first.front() && text.starts_with(one.first);
     });
-    if (change != kChanges.end()) {
+    if (change != changes.end()) {
       out += change->second;
       text.remove_prefix(change->first.size());
     } else if (text.starts_with("\x1b[")) {  // a colour
@@ -54,6 +36,18 @@ std::string plain_text(std::string_view text) {
     }
   }
   return out;
+}
+
+// Without what terminals, browsers, chat programs and Markdown add.
+std::string plain_text(std::string_view text) {
+  return replaced(without_odd_blanks(text), {{"\t", " "},
+                                             {"\xef\xbc\x9a", ":"},  // full-width colon
+                                             {"\xef\xbc\x8c", ","},  // full-width comma
+                                             {"<br>", "\n"},
+                                             {"\\_", "_"},
+                                             {"**", ""},
+                                             {"`", " "},
+                                             {"|", " "}});
 }
 
 // The JSON object at the start of the text, if it begins as a reassignment does; else empty.
@@ -162,6 +156,18 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
 }
 
 }  // namespace
+
+std::string without_odd_blanks(std::string_view text) {
+  return replaced(text, {{"\r\r\n", "\n"},
+                         {"\r\n", "\n"},
+                         {"\r", "\n"},
+                         {"\xc2\xa0", " "},      // no-break space
+                         {"\xe2\x80\xaf", " "},  // a narrow one
+                         {"\xe3\x80\x80", " "},  // ideographic space
+                         {"\xe2\x80\x8b", ""},   // zero-width space
+                         {"\xef\xbb\xbf", ""},   // byte order mark
+                         {"&nbsp;", " "}});
+}
 
 Result<> read_pasted(std::string_view text, const std::string& file, Facts& facts) {
   std::set<std::size_t> skipped;

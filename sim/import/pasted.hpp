@@ -10,6 +10,9 @@
 
 namespace logarium::importer {
 
+// With plain spaces and line ends, and without a terminal's colours.
+[[nodiscard]] std::string without_odd_blanks(std::string_view text);
+
 // `text` is UTF-8; `file` names it in messages. Lines that are none of these are noted by their
 // numbers. Error: no line is, or one of them is damaged.
 [[nodiscard]] Result<> read_pasted(std::string_view text, const std::string& file, Facts& facts);

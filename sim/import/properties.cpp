@@ -42,32 +42,6 @@ Properties properties_in(const Entries& entries, Notes& notes) {
   return out;
 }
 
-// A server logs all its configs at its start, with "null" for unset ones and lists in brackets.
-Entries server_entries(const std::string& text) {
-  constexpr std::string_view kHead = "KafkaConfig values:";
-  std::string configs;
-  bool logged = false, inside = false;
-  for (const std::string_view line : split(text, "\r\n")) {
-    // Clients within the server log their configs, too.
-    if (line.find("Config values:") != std::string_view::npos &&
-        !without_blanks(line).starts_with('#')) {
-      inside = line.find(kHead) != std::string_view::npos;
-      logged = logged || inside;
-    } else if (inside) {
-      configs.append(line) += '\n';
-    }
-  }
-  if (!logged) return live::parse_properties(text);
-  Entries entries = live::parse_properties(configs);
-  for (live::PropertyLine& entry : entries) {
-    if (!entry.value.starts_with('[') || !entry.value.ends_with(']')) continue;
-    entry.value = entry.value.substr(1, entry.value.size() - 2);
-    std::erase(entry.value, ' ');
-  }
-  std::erase_if(entries, [](const auto& one) { return one.value == "null" || one.value.empty(); });
-  return entries;
-}
-
 // The file of a node with both roles makes all voters brokers, until their own files say otherwise.
 void forget_broker(BrokerId id, Facts& facts) {
   for (const auto& [name, topic] : facts.topics) {
@@ -76,49 +50,6 @@ void forget_broker(BrokerId id, Facts& facts) {
     }
   }
   if (facts.brokers.contains(id) && !facts.brokers.at(id).config) facts.brokers.erase(id);
-}
-
-std::string_view without_quote_marks(std::string_view line) {
-  while (without_blanks(line).starts_with('>') && line.find('>') < 2) {
-    line.remove_prefix(line.find('>') + 1);
-    if (line.starts_with(' ')) line.remove_prefix(1);
-  }
-  return line;
-}
-
-bool is_fence(std::string_view line) {
-  line = without_blanks(line);
-  return (line.starts_with("```") || line.starts_with("~~~")) &&
-         line.find_first_of("=:") == std::string_view::npos;
-}
-
-// Without Markdown's quote marks and what lies around its code blocks, and without the byte order
-// marks of files that were joined. Every line keeps its number.
-std::string without_markup(std::string_view text, const std::string& file, Notes& notes) {
-  constexpr std::string_view kMark = "\xef\xbb\xbf";
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    std::string_view line = text.substr(0, text.find_first_of("\r\n"));
-    text.remove_prefix(line.size());
-    if (!text.empty()) text.remove_prefix(text.starts_with("\r\n") ? 2 : 1);
-    if (line.starts_with(kMark)) line.remove_prefix(kMark.size());
-    lines.push_back(without_quote_marks(line));
-  }
-  const auto fences = std::ranges::count_if(lines, is_fence);
-  const bool has_blocks = fences > 0 && fences % 2 == 0;
-  std::string out;
-  bool inside = false;
-  for (const std::string_view line : lines) {
-    if (is_fence(line)) {
-      inside = !inside;
-    } else if (inside || !has_blocks) {
-      out += line;
-    } else if (!without_blanks(line).empty()) {
-      notes.add(Notes::Kind::kLeftOut, "the text outside the code blocks of", file);
-    }
-    out += '\n';
-  }
-  return out;
 }
 
 void add_controller(const Properties& given, Facts& facts) {
@@ -248,33 +179,14 @@ void add_client(ConfigKind kind, ClientConfigs configs, Properties& known, Notes
   }
 }
 
-}  // namespace
-
-void take_zookeeper(Properties& given, Facts& facts) {
-  const std::string connect = take_value(given, "zookeeper.connect");
-  const auto roles = given.find("process.roles");
-  if (connect.empty() || (roles != given.end() && !roles->second.empty())) return;
-  facts.zookeeper = true;
-  facts.zookeeper_addresses = std::max(facts.zookeeper_addresses, count_addresses(connect));
-  facts.elr = false;
-}
-
-Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given =
-      properties_in(server_entries(without_markup(text, file, facts.notes)), facts.notes);
-  const auto of_servers = [](const auto& config) {
-    return scenario::is_of_servers(config.first) &&
-           !scenario::has_config(ConfigKind::kProducer, config.first);
-  };
-  if (std::none_of(given.begin(), given.end(), of_servers))
-    return Error{file + ": there is no config of a Kafka server in it (NAME=VALUE)"};
+Result<> add_server(Properties given, const std::string& file, Facts& facts) {
   const std::string node_id = take_value(given, "node.id");
   const std::string broker_id = take_value(given, "broker.id");
-  const std::string& id_text = node_id.empty() ? broker_id : node_id;
+  const bool by_node = !node_id.empty() && node_id != "-1";
+  const std::string& id_text = by_node ? node_id : broker_id;
   const std::optional<BrokerId> id = to_index(id_text);
   if (!id && !id_text.empty() && id_text != "-1" && !is_placeholder(id_text))
-    return Error{
-        fmt::format("{}: {}.id is not a number", file, node_id.empty() ? "broker" : "node")};
+    return Error{fmt::format("{}: {}.id is not a number", file, by_node ? "node" : "broker")};
   take_zookeeper(given, facts);
   const std::string roles = lower_case(take_value(given, "process.roles"));
   const bool controller = roles.find("controller") != std::string::npos;
@@ -312,15 +224,9 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   return Ok{};
 }
 
-Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
-  const Result<Entries> entries =
-      client_entries(without_markup(text, file, facts.notes), facts.notes);
-  if (!entries) return Error{file + ':' + entries.error().message};
-  auto [producer, consumer] = in_java_names(entries.value(), file, facts);
-  if (!producer && !consumer)
-    return Error{file +
-                 ": there is no config of a Kafka client in it (NAME=VALUE, with the names of the "
-                 "Java client, librdkafka or spring.kafka)"};
+// False: no entry is a client's config.
+bool add_clients(const Entries& entries, const std::string& file, Facts& facts) {
+  auto [producer, consumer] = in_java_names(entries, file, facts);
   if (producer) {
     if (!facts.producer_config) facts.producer_config.emplace();
     add_client(ConfigKind::kProducer, *producer, *facts.producer_config, facts.notes);
@@ -342,7 +248,54 @@ Result<> read_client_properties(std::string_view text, const std::string& file, 
         (group.empty() ? "all consumers get" : "group " + group + " gets") + " the configs of",
         file);
   }
+  return producer || consumer;
+}
+
+}  // namespace
+
+void take_zookeeper(Properties& given, Facts& facts) {
+  const std::string connect = take_value(given, "zookeeper.connect");
+  const auto roles = given.find("process.roles");
+  if (connect.empty() || (roles != given.end() && !roles->second.empty())) return;
+  facts.zookeeper = true;
+  facts.zookeeper_addresses = std::max(facts.zookeeper_addresses, count_addresses(connect));
+  facts.elr = false;
+}
+
+Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
+  const auto servers = server_entries(without_markup(text, file, facts.notes));
+  if (!servers) return Error{file + ':' + servers.error().message};
+  const auto of_servers = [](const live::PropertyLine& entry) {
+    return scenario::is_of_servers(entry.name) &&
+           !scenario::has_config(ConfigKind::kProducer, entry.name);
+  };
+  if (std::ranges::none_of(servers.value(), [&](const Entries& one) {
+        return std::ranges::any_of(one, of_servers);
+      }))
+    return Error{file + ": there is no config of a Kafka server in it (NAME=VALUE)"};
+  for (const Entries& entries : servers.value()) {
+    if (entries.empty()) continue;
+    if (Result<> added = add_server(properties_in(entries, facts.notes), file, facts); !added)
+      return added;
+  }
   return Ok{};
+}
+
+Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
+  const std::string plain = without_markup(text, file, facts.notes);
+  const LoggedConfigs logged = logged_configs(plain);
+  bool found = false;
+  // A log shows what is in force, so it comes last.
+  for (const Result<Entries>& entries :
+       {client_entries(logged.dumps.empty() ? plain : logged.properties, facts.notes),
+        logged_entries(logged)}) {
+    if (!entries) return Error{file + ':' + entries.error().message};
+    if (!entries.value().empty()) found = add_clients(entries.value(), file, facts) || found;
+  }
+  if (found) return Ok{};
+  return Error{file +
+               ": there is no config of a Kafka client in it (NAME=VALUE, with the names of the "
+               "Java client, librdkafka or spring.kafka)"};
 }
 
 }  // namespace logarium::importer

@@ -80,7 +80,10 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
   Changes out;
   const auto add = [&](const auto& before, const auto& after, ConfigKind kind) {
     if (!after.contains(name) || after.at(name).text != value_text(advice, value)) return;
-    const std::int64_t own = scenario::config_number(before, kind, name);
+    std::int64_t own = scenario::config_number(before, kind, name);
+    // Without its maximum the backoff is constant.
+    if (name == "reconnect.backoff.max.ms" && !before.contains(name))
+      own = scenario::config_number(before, "reconnect.backoff.ms", own);
     out.blamed = out.blamed || own == advice.value;
     out.wrong_way = out.wrong_way || (own != value && (own < value) == (value < advice.value));
   };

@@ -14,6 +14,10 @@ using Phase = CauseLog::Phase;
 
 bool is_member_gone(Why why) { return why == Why::kMemberDied || why == Why::kMemberStopped; }
 
+bool is_short_timeout(Why why) {
+  return why == Why::kConnectsTimeOut || why == Why::kRequestsTimeOut;
+}
+
 // Blame gives these their advice only while it sees that another value would have ended them.
 bool is_behind_transaction(Why why) {
   return why == Why::kOpenTransaction || why == Why::kPendingOffsets;
@@ -50,7 +54,7 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   // Each attempt costs a timeout.
   if (why == Why::kStaleConnect) return reason.lasted * 2 >= milliseconds(advice.value);
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
-                         reason.cause.why == Why::kLatePolls ||
+                         reason.cause.why == Why::kLatePolls || is_short_timeout(why) ||
                          advice.setting == "transaction.max.timeout.ms";
   // Something else has made the transaction too long.
   if (why == Why::kTransactionTimeout && reason.lasted * 5 < wait &&
@@ -147,7 +151,10 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known->cause.advice = phase->cause.advice;
       applied = {};
     }
-    if (phase->cause.advice.setting == known->cause.advice.setting)
+    // An attempt to connect that succeeds at once is seen until the next look.
+    const bool momentary =
+        phase->cause.why == Why::kConnecting && (phase->to - phase->from) * 2 <= kStall;
+    if (phase->cause.advice.setting == known->cause.advice.setting && !momentary)
       applied = applied + (phase->to - phase->from);
     if (hides_earlier_ones(*phase, phases.back().to - phases.front().from)) {
       hiding = hiding + (phase->to - phase->from);
@@ -167,7 +174,9 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
 }
 
 bool reads_alike(Cause a, const Cause& b) {
-  if (row_of(a.why).sentence.find("{node}") == std::string_view::npos) a.node = b.node;
+  // Impact adds a sentence about the node of kNoLeader.
+  if (a.why != Why::kNoLeader && row_of(a.why).sentence.find("{node}") == std::string_view::npos)
+    a.node = b.node;
   return same_cause(a, b);
 }
 
@@ -194,6 +203,18 @@ void join_throttled(std::vector<Phase>& phases) {
     if (before.why == Why::kThrottledOutOfIsr && phases[i].cause.why == Why::kUnderMinIsr &&
         phases[i].cause.via == before.via && phases[i].to - phases[i].from <= kStall * 2)
       phases[i].cause = before;
+  }
+}
+
+void without_past_timeouts(std::vector<Phase>& phases) {
+  std::optional<Instant> silent_until;
+  for (auto& [from, to, cause] : phases) {
+    const Why why = cause.why;
+    if (why == Why::kPartitioned || why == Why::kSilentBroker || why == Why::kRetransmission ||
+        why == Why::kDeadConnection || is_leader_away(why))
+      silent_until = to;
+    if (is_short_timeout(why) && silent_until && to - *silent_until <= kStall * 2)
+      cause = {.why = Why::kRetryBackoff, .step = cause.step};
   }
 }
 

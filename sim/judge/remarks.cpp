@@ -211,6 +211,30 @@ void add_expired_producers(Outcome& outcome) {
                   fmt::join(topics, ", ")));
 }
 
+// Limits that hold, although records came to a harm that their names suggest.
+void add_narrow_limits(Outcome& outcome, const scenario::Expect& expect) {
+  const auto limits = [&expect](std::string_view count) {
+    return std::ranges::any_of(expect.at_most, [count](const auto& limit) {
+      return scenario::parse_count_name(limit.first).value().count->name == count;
+    });
+  };
+  std::int64_t abandoned = 0, doubled = 0;
+  for (const Records::Producer& one : outcome.records.producers) {
+    abandoned += one.sent.failed + one.sent.unknown;
+    for (const auto& [error, records] : one.sent.errors) abandoned -= records;
+  }
+  for (const Copied& one : outcome.copied) doubled += one.doubled;
+  if (abandoned > 0 && limits("failed") && !limits("unknown"))
+    outcome.remarks.emplace_back(
+        "\"failed\" leaves out the records that a producer still had when it ended; a limit on "
+        "\"unknown\" finds those");
+  if (doubled > 0 && !limits("inputs doubled") &&
+      (limits("duplicates") || limits("stored twice") || limits("delivered twice")))
+    outcome.remarks.emplace_back(
+        "each output of a copier is a record of its own; only a limit on \"inputs doubled\" finds "
+        "an input with several outputs");
+}
+
 // A real producer shows its records only when it sends them.
 void add_unseen_sends(Outcome& outcome, const scenario::Expect& expect) {
   const std::vector<Impact::Wait>& waits = outcome.impact.unacknowledged;
@@ -362,6 +386,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   }
   for (std::string& remark : sampling_remarks(outcome, run.plan().model))
     outcome.remarks.push_back(std::move(remark));
+  if (!evidence.real_clients) add_narrow_limits(outcome, run.plan().model.expect);
   if (evidence.real_clients && evidence.clients.empty())
     add_unseen_sends(outcome, run.plan().model.expect);
   for (const Impact::UnseenRead& one : outcome.impact.unfetched) {

@@ -8,11 +8,13 @@
 #include "engine/base/time_text.hpp"
 #include "sim/judge/counts.hpp"
 #include "sim/run/run.hpp"
+#include "sim/scenario/config_names.hpp"
 
 namespace logarium::run {
 namespace {
 
-// When the reader first had the partition, and the end of the log at that time.
+// When the reader first had the partition, and the end of the log at that time. If its first
+// rebalance took longer than the initial delay can, its start counts instead.
 std::pair<Instant, Offset> first_assignment(const Run& run, const history::Reader& reader,
                                             const history::Reading& reading, PartitionRef ref) {
   if (!reader.joins) return {reading.wanted_at, reading.end_when_wanted};
@@ -20,6 +22,14 @@ std::pair<Instant, Offset> first_assignment(const Run& run, const history::Reade
   const auto group = groups.find(group_ref(reader.group));
   if (group == groups.end() || !group->second.partitions.contains(ref)) return {kNever, Offset(0)};
   const GroupCosts::Partition& own = group->second.partitions.at(ref);
+  const Duration usual =
+      milliseconds(2 * scenario::config_number(run.plan().model.cluster.config,
+                                               scenario::ConfigKind::kServer,
+                                               "group.initial.rebalance.delay.ms")) +
+      history::kStall * 2;
+  if (reading.wanted_at != kNever && own.first_assignment > reading.wanted_at + usual &&
+      !reading.stalls.empty())
+    return {reading.wanted_at, reading.end_when_wanted};
   return {own.first_assignment, own.end_at_first_assignment};
 }
 
@@ -52,7 +62,7 @@ void add_late_positions(const Run& run, Evidence& evidence) {
     evidence.uncounted.push_back(
         {"skipped", of.second, reader.group, reader.clients, passed.records});
     evidence.remarks.push_back(printable(fmt::format(
-        "{}{} got its first position in {} up to {} s after its first assignment, and passed {} "
+        "{}{} got its first position in {} up to {} s late, and passed {} "
         "written meanwhile (auto.offset.reset); \"skipped\" leaves that out",
         reader.joins ? "group " : "", reader.name, of.second, in_seconds(passed.longest, 1),
         passed.records == 1 ? "1 record" : fmt::format("{} records", passed.records))));

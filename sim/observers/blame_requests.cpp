@@ -313,7 +313,35 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
     if (last.drops.until > now && cause.node.value_or(to.first) == to.first)
       return instead(Why::kDropped, to.first, {});
   }
-  return cause;
+  std::optional<Cause> impatient = gives_up_early(client);
+  if (!impatient) return cause;
+  impatient->step = cause.step;
+  return *impatient;
+}
+
+// A simulated client's own timeout keeps ending its connections. That is the cause unless the
+// broker is silent.
+std::optional<Cause> Blame::gives_up_early(NodeIndex client) const {
+  const client::ClientNode* node = library(client);
+  const rpc::Timeouts timeouts = node == nullptr ? rpc::Timeouts{} : node->timeouts();
+  if (!timeouts.previous || !clues_.failures_of(client).empty() ||
+      *timeouts.last - *timeouts.previous > timeouts.limit + kAnswerHolds ||
+      scene_.world.clock(client).monotonic - *timeouts.last > kAnswerHolds)
+    return std::nullopt;
+  const ClientConfig usual;
+  const Advice advice{
+      timeouts.connecting ? "socket.connection.setup.timeout.max.ms" : "request.timeout.ms",
+      Advice::Scope::kClient, timeouts.limit.whole_ms(),
+      timeouts.connecting ? usual.socket_connection_setup_timeout_max_ms
+                          : usual.request_timeout_ms};
+  if (advice.value * 10 > advice.other) return std::nullopt;
+  // A bootstrap address may be any broker's.
+  const std::optional<NodeIndex> peer = scene_.state.server_index(timeouts.peer);
+  for (const NodeIndex broker : scene_.driver.roster().brokers) {
+    if (peer.value_or(broker) == broker && (!runs(broker) || silent(client, broker)))
+      return silent(client, broker);
+  }
+  return Cause{timeouts.connecting ? Why::kConnectsTimeOut : Why::kRequestsTimeOut, {}, advice};
 }
 
 // The client needs metadata, a coordinator or a producer id, for which it may ask any broker.

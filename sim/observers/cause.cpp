@@ -219,6 +219,10 @@ constexpr WhyRow kWhyRows[] = {
      "the producer waits for its producer id, and brokers get no new ids without an active "
      "controller",
      kHides},
+    {Why::kConnectsTimeOut, "timeout too short",
+     "the client gives its attempts to connect up before they can succeed", kHides},
+    {Why::kRequestsTimeOut, "timeout too short",
+     "the client gives its requests up before they are answered", kHides},
     {Why::kStoppedPolling, "member hangs",
      "{node} has exceeded max.poll.interval.ms, and keeps its place until its session ends",
      kHides},

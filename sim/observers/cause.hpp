@@ -123,6 +123,8 @@ enum class Why : std::uint8_t {
   kRestoring,
   kStoppedPolling,
   kCannotRejoin,
+  kConnectsTimeOut,
+  kRequestsTimeOut,
 };
 
 struct WhyRow {

@@ -192,6 +192,25 @@ class Drill(unittest.TestCase):
             self.assertRegex(' '.join(failures['rack-a']['causes']), 'no majority|no leader')
             self.assertNotEqual(result['topics_at_risk'][0]['test']['failure'], 'rack-a')
 
+    def test_a_rolling_restart_waits_for_slow_heartbeats(self):
+        config = {'broker.session.timeout.ms': 18000, 'broker.heartbeat.interval.ms': 8000}
+        self.assertEqual(self.restart(config)['writes_s'], 0)
+
+    def test_servers_that_give_up_are_named(self):
+        failure = self.restart({'broker.session.timeout.ms': 70000})
+        (reason, servers), = failure['exits'].items()
+        waits = [float(one.split()[0]) for one in failure['causes'] if 'its old session' in one]
+        self.assertAlmostEqual(waits[0], 60, delta=1)
+        self.assertIn('initial.broker.registration.timeout.ms', reason)
+        self.assertIn('broker-1', servers)
+
+    def restart(self, config):
+        scenario = {'name': 'own', 'cluster': {'config': config},
+                    'topics': [topic('orders', [1, 2, 3], 2)],
+                    'clients': [{'producer': {'topic': 'orders', 'rate': '20/s'}}]}
+        report = json.loads(self.drill(scenario, '--only', 'restart', '--no-advice', '--json').stdout)
+        return next(one for one in report['failures'] if one['name'] == 'restart')
+
     def test_a_saved_failure_is_the_same_run(self):
         for name in ('rack-a', 'consumer'):
             report, failure = self.report(name), self.failures[name]

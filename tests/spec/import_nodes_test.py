@@ -45,6 +45,44 @@ class Nodes(unittest.TestCase):
         file = ''.join(f'{name}={value}\n' for name, value in given.items())
         self.assertEqual(self.imported(CLEAN, servers=[log]), self.imported(CLEAN, servers=[file]))
 
+    def test_several_servers_in_one_text(self):
+        configs = [{'broker.id': node, 'broker.rack': rack, 'min.insync.replicas': 3}
+                   for node, rack in ((0, 'a'), (7, 'b'), (40, 'c'))]
+        files = [''.join(f'{k}={v}\n' for k, v in one.items()) for one in configs]
+        logs = [['INFO KafkaConfig values: ', *(f'\t{k} = {v}' for k, v in one.items()),
+                 '\tnode.id = -1', ' (kafka.server.KafkaConfig)'] for one in configs]
+        forms = (
+            ''.join(f'==> {i}/server.properties <==\n{file}\n' for i, file in enumerate(files)),
+            ''.join(f'Dec 01 10:00:00 k1 kafka[812]: {line}\n' for log in logs for line in log),
+            ''.join(f'kafka-{i}  | {line}\n' for row in zip(*logs) for i, line in enumerate(row)),
+            ''.join(f'All configs for broker {one["broker.id"]} are:\n'
+                    '  log.retention.ms=null sensitive=false synonyms={}\n'
+                    + ''.join(f'  {k}={one[k]} sensitive=false synonyms={{DEFAULT_CONFIG:{k}=1}}\n'
+                              for k in ('broker.rack', 'min.insync.replicas')) for one in configs))
+        expected = self.imported(CLEAN, servers=files)
+        self.assertEqual([one['rack'] for one in expected['cluster']['per broker']], ['a', 'b', 'c'])
+        for text in forms:
+            self.assertEqual(self.imported(CLEAN, servers=[text]), expected, text)
+
+    def test_the_configs_of_a_topic_are_not_taken_for_a_broker_s(self):
+        text = 'All configs for topic a are:\n  min.insync.replicas=3 sensitive=false synonyms={}\n'
+        import_test.Import.refused(self, "1: these configs are not a broker's", CLEAN, servers=[text])
+
+    def test_what_chats_and_wikis_add_to_properties(self):
+        expected = self.imported(CLEAN, clients=['acks=0\nlinger.ms=9\n'])
+        for text in ('```acks=0\nlinger.ms=9```', 'See:\n```properties\nacks=0\nlinger.ms=9```\nThanks',
+                     '{code:java}acks=0\nlinger.ms=9{code}', '{noformat}\nacks=0\nlinger.ms=9\n{noformat}',
+                     '\u00a0 acks=0\n\u200blinger.ms\u00a0=\u00a09', '`acks=0`\n`linger.ms=9`',
+                     'INFO ProducerConfig values: \n\n\tacks = 0\n\n\tlinger.ms = 9\n',
+                     'acks=0\nINFO ProducerConfig values: \n\tlinger.ms = 9\n'):
+            self.assertEqual(self.imported(CLEAN, clients=[text]), expected, text)
+            self.assertNotIn('not named like a config', self.notes)
+
+    def test_a_config_behind_other_text_is_named(self):
+        self.imported(CLEAN, clients=['linger.ms=9\n1) hush acks=0\n'])
+        self.assertIn('configs with other text before them on their line: acks', self.notes)
+        self.assertNotIn('hush', self.printed)
+
     def test_a_consumer_keeps_the_rack_of_a_broker_and_no_other(self):
         def config(rack):
             clients = self.imported(CLEAN, '--rack', 'a=0', '--rack', 'b=7,40',

@@ -1,0 +1,35 @@
+#pragma once
+// A text with configs as people paste it: properties files, the configs that a server or a Java
+// client logs when it starts, and the output of kafka-configs --describe.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/live/properties_file.hpp"
+#include "sim/import/facts.hpp"
+
+namespace logarium::importer {
+
+using Entries = std::vector<live::PropertyLine>;
+
+// Without quote marks, the fences of Markdown and Jira and what lies around them, and the
+// characters that browsers and editors add. Every line keeps its number.
+[[nodiscard]] std::string without_markup(std::string_view text, const std::string& file,
+                                         Notes& notes);
+
+struct LoggedConfigs {
+  struct Dump {
+    std::string_view kind;  // "Kafka", "Producer", "AdminClient"
+    Entries entries;        // without unset ones
+  };
+  std::vector<Dump> dumps;  // none: the text is no log
+  std::string properties;   // other lines that set a config of Kafka
+};
+[[nodiscard]] LoggedConfigs logged_configs(std::string_view text);
+
+// The configs of each server that the text describes. Error: "LINE: ...", for those of a topic or
+// another entity.
+[[nodiscard]] Result<std::vector<Entries>> server_entries(std::string_view text);
+
+}  // namespace logarium::importer
