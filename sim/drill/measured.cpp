@@ -147,13 +147,10 @@ void add_settings(const scenario::Model& model, const Impact& impact, Measured& 
 std::vector<history::Period> without_batching(const Impact::Wait& wait) {
   std::vector<history::Period> out;
   for (const Impact::Stretch& one : wait.stretches) {
-    auto phases = one.phases;
-    if (phases.empty()) phases.emplace_back(one.from, one.why);
+    const auto& phases = one.phases;
     for (std::size_t i = 0; i < phases.size(); ++i) {
-      const auto& [from, why] = phases[i];
-      if (why != run::row_of(run::Why::kFetchWait).name &&
-          why != run::row_of(run::Why::kLinger).name)
-        out.push_back({from, i + 1 < phases.size() ? phases[i + 1].first : one.to});
+      if (phases[i].cause != run::Why::kFetchWait && phases[i].cause != run::Why::kLinger)
+        out.push_back({phases[i].from, i + 1 < phases.size() ? phases[i + 1].from : one.to});
     }
   }
   return out;

@@ -190,12 +190,10 @@ class ImpactFinder {
     wait.stretches.push_back(
         {phases.front().from, phases.back().to, why_of(reasons.front().cause, kind), open});
     auto& changes = wait.stretches.back().phases;
-    for (std::size_t i = 0; i < phases.size() && phases.size() > 1; ++i) {
-      std::string why = why_of(phases[i].cause, kind);
-      if (i == 0 || why != changes.back().second)
-        changes.emplace_back(phases[i].from, std::move(why));
+    for (const auto& [from, to, cause] : phases) {
+      std::string why = why_of(cause, kind);
+      if (changes.empty() || why != changes.back().why) changes.push_back({from, cause.why, std::move(why)});
     }
-    if (changes.size() == 1) changes.clear();
     wait.total = wait.total + (phases.back().to - phases.front().from);
     for (Impact::Reason& reason : reasons) {
       const auto known =

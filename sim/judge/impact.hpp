@@ -32,8 +32,12 @@ struct Impact {
     Instant from, to;
     std::string why;    // the longest cause
     bool open = false;  // it went on when the run ended
-    std::vector<std::pair<Instant, std::string>> phases =
-        {};                                    // when each cause began; none if only one
+    struct Phase {
+      Instant from;
+      Why cause = Why::kUnknown;
+      std::string why;
+    };
+    std::vector<Phase> phases = {};  // when each cause began
     std::optional<std::uint32_t> client = {};  // if clients can share the wait's transactional id
   };
   // All that one party waited for one thing.

@@ -168,7 +168,8 @@ Json waits_json(const std::vector<Impact::Wait>& waits, const std::string& who) 
                                   {"to_s", seconds_of(stretch.to.ns)},
                                   {"why", stretch.why},
                                   {"goes_on", stretch.open}});
-      for (const auto& [from, why] : stretch.phases) {
+      if (stretch.phases.size() < 2) continue;
+      for (const auto& [from, cause, why] : stretch.phases) {
         out["stretches"].back()["phases"].push_back(
             {{"from_s", seconds_of(from.ns)}, {"why", why}});
       }
