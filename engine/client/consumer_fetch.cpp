@@ -121,9 +121,17 @@ void Consumer::add_to_fetch(FetchRequest& request, Partition& p) const {
   partition.fetch_offset = p.position->value();
   partition.partition_max_bytes = capped_int32(config_.max_partition_fetch_bytes);
   topic->partitions.push_back(partition);
+  // A throttled follower may answer after the leader has named it again (KIP-392). As in Java that
+  // response counts, or a short metadata.max.age.ms would discard every one.
+  const auto has_yet_to_answer = [&p](const FetchSession& session) {
+    return session.node == p.asked_replica && session.in_flight;
+  };
+  const bool awaited = !config_.client_rack.empty() && p.asked_offset == p.position &&
+                       p.asked_generation == p.generation &&
+                       std::ranges::any_of(sessions_, has_yet_to_answer);
+  if (!awaited) p.asked_replica = *p.session;
   p.asked_offset = p.position;
   p.asked_generation = p.generation;
-  p.asked_replica = *p.session;
   p.in_changed = false;
 }
 
@@ -224,7 +232,8 @@ void Consumer::partition_answered(Context& c, FetchSession& session,
                                   const FetchResponse::PartitionData& data, std::uint32_t slot) {
   Partition& p = partitions_[slot];
   // The answer is to an older position, or the partition has been fetched elsewhere since.
-  const bool elsewhere = p.session != session.node || p.asked_replica != session.node ||
+  const bool elsewhere = p.session != session.node ||
+                         (p.in_changed && p.asked_replica != session.node) ||
                          p.asked_generation != p.generation || p.asked_offset != p.position;
   if (p.state != State::kFetching) return;
   if (elsewhere) {
