@@ -71,12 +71,13 @@ void Controller::activate(rpc::Port& port, QuorumEpoch epoch, const metadata::Im
   }
   const metadata::Image nothing;
   const metadata::DeltaRef unnoted = difference(noted_ ? *noted_ : nothing, *committed);
-  tell(port, *committed, *unnoted);
+  // Deletions come first, so that a broker that has left does not seem to lead a deleted topic.
   for (const Uuid topic : std::exchange(removed_, {})) {
     const bool told = std::any_of(unnoted->topics.begin(), unnoted->topics.end(),
                                   [topic](const auto& change) { return change.key == topic; });
     if (!told) port.step.note(note::TopicDeleted{topic});
   }
+  tell(port, *committed, *unnoted);
   port.step.note(note::ControllerActive{epoch});
   write_first_records(port);
   arm_session_timer(port);
