@@ -157,6 +157,8 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.generation = n.generation;
   state.changed = at.time;
   if (n.state == note::GroupState::kReconciling) state.newer = true;
+  if (n.state == note::GroupState::kReconciling || n.state == note::GroupState::kAssigning)
+    state.classic = false;
   if (n.state == note::GroupState::kPreparingRebalance) state.newer = false;
   if (n.state != note::GroupState::kDead) {
     state.coordinator = at.node;
