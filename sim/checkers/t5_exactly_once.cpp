@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <tuple>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -39,7 +39,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     // A group's first position is no cause of anything.
     if (group == nullptr || begun_.emplace(group->ref, reset->partition).second) return;
     if (reset->cause != note::ResetCause::kSeek && !reads_on_for_group(state, at.node, *reset))
-      resets_.insert({group->ref, reset->partition, reset->to});
+      resets_[{group->ref, reset->partition}].push_back({reset->to, at.event});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
@@ -110,6 +110,11 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     }
   };
 
+  struct Reset {
+    Offset to;
+    std::uint64_t event = 0;
+  };
+
   struct Case {
     const ClusterState& state;
     const world::World& world;
@@ -139,6 +144,20 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     return c.findings.excuse(kExactlyOnce, excuse, {event, c.partition->ref, from, group->text()});
   }
 
+  // Names the last reset to `from`, or below it between the two events at which it was committed.
+  [[nodiscard]] std::string reset_text(const Case& c, Offset from, std::uint64_t one,
+                                       std::uint64_t other) const {
+    const auto found = resets_.find({c.group, c.partition->ref});
+    if (found == resets_.end()) return {};
+    const auto reset = std::find_if(found->second.rbegin(), found->second.rend(), [&](Reset r) {
+      const bool between = std::min(one, other) < r.event && r.event < std::max(one, other);
+      return r.to == from || (r.to < from && between);
+    });
+    if (reset == found->second.rend()) return {};
+    return fmt::format("; its consumer had no valid offset, and was reset to {}",
+                       reset->to.value());
+  }
+
   void check(const Case& c) const {
     const PartitionState& partition = *c.partition;
     const TransactionLedger& ledger = c.state.transactions();
@@ -166,15 +185,11 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
           !excused(c, twice ? from : missed, twice ? std::min(next, committed) : from,
                    twice ? std::max(ended.event, committed_at) : ended.event)) {
         report(c.findings, ended,
-               {fmt::format(
-                    "{} {} of {}{}", one->text(),
-                    twice ? "committed a second output for records"
-                          : "committed past unprocessed records",
-                    name_of(partition.ref),
-                    resets_.contains({c.group, partition.ref, from})
-                        ? fmt::format("; its consumer had no valid offset, and was reset to {}",
-                                      from.value())
-                        : ""),
+               {fmt::format("{} {} of {}{}", one->text(),
+                            twice ? "committed a second output for records"
+                                  : "committed past unprocessed records",
+                            name_of(partition.ref),
+                            reset_text(c, from, twice ? committed_at : ended.event, ended.event)),
                 "one committed output for each input",
                 fmt::format("{} for offsets {} to {}", twice ? "two" : "none",
                             (twice ? from : missed).value(),
@@ -189,7 +204,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
 
   ChunkedVector<std::pair<note::PositionFromCommit, EventAt>, 32> positions_;
   std::set<std::pair<GroupRef, PartitionRef>> begun_;
-  std::set<std::tuple<GroupRef, PartitionRef, Offset>> resets_;  // with the new position
+  std::map<std::pair<GroupRef, PartitionRef>, std::vector<Reset>> resets_;
 };
 
 }  // namespace

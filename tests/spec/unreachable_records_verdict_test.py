@@ -86,6 +86,20 @@ class Copiers(Case):
                              fault(12, 'delete records', 'in-0')])
         self.assertIn('no valid offset, and was reset to', str(result['violations']))
 
+    def test_t5_names_a_reset_below_the_first_input_that_it_repeats(self):
+        topic = {'name': 'in', 'assignment': [[1, 2]], 'config': {**UNCLEAN, 'segment.ms': 700}}
+        compact = {'topic': 'in', 'config': {'cleanup.policy': 'compact,delete'}}
+        config = {'broker.heartbeat.interval.ms': 500, 'broker.session.timeout.ms': 2000,
+                  'log.cleaner.backoff.ms': 500}
+        result = run('--seed', '1', cluster={'controllers': 1, 'config': config},
+                     topics=[topic, {'name': 'out'}],
+                     clients=[producer('in', rate='10/s', keys={'uniform': [0, 20]}),
+                              copier(aborts='20%')],
+                     faults=[fault(14, 'crash', 'broker(1)'), fault(17, 'change config', compact),
+                             fault(18, 'crash', 'broker(2)')],
+                     phases=[{'chaos': '19s'}, {'heal': 'all'}, {'quiesce': '80s'}])
+        self.assertIn('no valid offset, and was reset to 0', str(result['violations']))
+
 
 if __name__ == '__main__':
     unittest.main()
