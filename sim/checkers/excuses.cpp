@@ -35,8 +35,9 @@ constexpr std::array kExcuses = {
         Excuse::kDeletedTopic, "deleted-topic",
         "R3 R9 R13 R16 R19 G1 G4 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K3 K7", "The topic was deleted.",
         "Its partitions, the transactions that were open there, a commit of an offset from it "
-        "and the lower commit that replaces that, and a KIP-848 member's partition of that name "
-        "until it is revoked. For K3 in a lab, the partitions of all topics that had its name.",
+        "and the lower commit that replaces that, a commit that a coordinator stored for it, and a "
+        "KIP-848 member's partition of that name until it is revoked. For K3 in a lab, the "
+        "partitions of all topics that had its name.",
         "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",
               "auto.offset.reset, a seek or a late commit for a deleted topic moved every consumer "
@@ -63,7 +64,7 @@ constexpr std::array kExcuses = {
               "Another process has taken over a group.instance.id (KIP-345).",
               "The two processes, until the cluster has converged.",
               "scenarios/excuses/replaced-static-member.json"},
-    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5 L6",
+    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G2 G3 G4 G5 G7 T5 L6",
               "The group's partition of __consumer_offsets lost records, or an operator removed "
               "them. R4 and R17 judge that.",
               "Assignments and commits of that group from before the loss.",

@@ -71,7 +71,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       const GroupState* group = state.groups().group_of(at.node);
       if (group == nullptr) return;
       // Validation cuts such a position to the leader's log end, which may not be committed yet.
-      if (reset.cause == note::ResetCause::kRecreated ||
+      if (is_of_deleted_topic(state, at.node, reset) ||
           (reset.cause == note::ResetCause::kTruncation &&
            kept_.contains({group->ref, reset.partition, reset.from})))
         kept_.emplace(group->ref, reset.partition, reset.to);
@@ -143,8 +143,8 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
                                        ? Excuse::kExpelledMember
                                        : forgotten(state, group, acked->event);
     // It has asked by name, and the topic's offsets went with it.
-    if (const PartitionState* records = state.find(n.partition);
-        records != nullptr && records->deleted)
+    const PartitionState* records = state.find(n.partition);
+    if (records != nullptr && (records->deleted || misplaced(group, *records, *acked)))
       excuse = Excuse::kDeletedTopic;
     if (findings.excuse(kCommitsKept, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsKept, at, findings,
@@ -153,6 +153,17 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
                       acked->offset.value(), acked->generation.value()),
           n.offset.value() < 0 ? std::string("none") : fmt::format("offset {}", n.offset.value()),
           causes_in(group, partition)});
+  }
+
+  // A coordinator with late metadata stores a commit by name for the deleted topic, and removes it
+  // with that topic's offsets.
+  [[nodiscard]] bool misplaced(const GroupState& group, const PartitionState& records,
+                               const Commit& acked) const {
+    return !group.find(records.ref)->last_written &&
+           for_deleted_.contains({group.ref,
+                                  {records.promise.name, records.ref.partition},
+                                  acked.generation,
+                                  acked.offset});
   }
 
   // A leader that has not heard of its successor serves what all in-sync replicas have. R13 checks
@@ -184,6 +195,11 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     }
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
+    // Such a commit may be meant for the re-created topic.
+    const bool deleted = records != nullptr && records->deleted;
+    if (deleted)
+      for_deleted_.insert(
+          {n.group, {records->promise.name, n.partition.partition}, n.generation, n.offset});
     // A member that has kept only the partition's name commits beside the one that it was given to.
     const auto& owners = group.find(n.partition)->owners;
     const bool shared = owners.size() > 1 && std::ranges::any_of(owners, &Owner::inherited);
@@ -223,7 +239,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
                     (records != nullptr && came_late(records->promise.name, {})));
     std::optional<Excuse> excuse = forgotten(state, group, acked->event);
     if (overtaken) excuse = Excuse::kOvertakenCommit;
-    if (shared || kept_.contains({n.group, n.partition, acked->offset}))
+    if (shared || deleted || kept_.contains({n.group, n.partition, acked->offset}))
       excuse = Excuse::kDeletedTopic;
     if (findings.excuse(kCommitsRise, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsRise, at, findings,
@@ -245,6 +261,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   std::set<GroupRef> own_retention_;
   std::set<GroupRef> reset_;  // somebody who is no member has sent OffsetCommit
   std::set<std::tuple<GroupRef, PartitionRef, Offset>> kept_;  // positions from a deleted topic
+  std::set<std::tuple<GroupRef, TopicPartition, Generation, Offset>> for_deleted_;  // commits
   std::map<std::uint32_t, std::uint64_t> newest_commits_;  // that arrived: when each node sent it
   // Group, generation, topic (name or id), partition and offset of those that came after a newer
   // one.

@@ -19,6 +19,25 @@ std::int32_t partitions_of(const ClusterState& state, Uuid topic) {
       state.partitions(), [topic](const PartitionState& one) { return one.ref.topic == topic; }));
 }
 
+// Whether `former` is a deleted partition with the name of `ref` that had reached the offset.
+bool had_offset(const ClusterState& state, PartitionRef former, PartitionRef ref, Offset offset) {
+  if (former == ref || former.partition != ref.partition) return false;
+  const PartitionState* old = state.find(former);
+  const PartitionState* records = state.find(ref);
+  return old != nullptr && records != nullptr && old->deleted &&
+         old->promise.name == records->promise.name && offset <= old->ghost_end;
+}
+
+// Null unless the member takes this position from its group's committed offset.
+const GroupPartition* read_from_commit(const ClusterState& state, NodeIndex node,
+                                       const note::PositionReset& reset) {
+  if (reset.cause != note::ResetCause::kNoPosition) return nullptr;
+  const GroupState* group = state.groups().group_of(node);
+  const GroupPartition* partition = group == nullptr ? nullptr : group->find(reset.partition);
+  const Owner* owner = partition == nullptr ? nullptr : partition->owner(node);
+  return owner != nullptr && owner->began.value() >= 0 ? partition : nullptr;
+}
+
 }  // namespace
 
 const PartitionState* home_of(const ClusterState& state, const GroupState& group) {
@@ -76,31 +95,39 @@ std::uint64_t first_started(const ClusterState& state, GroupRef group) {
   return first.value_or(0);
 }
 
-bool reads_on_for_group(const ClusterState& state, NodeIndex node,
-                        const note::PositionReset& reset) {
-  if (reset.cause != note::ResetCause::kNoPosition) return false;
-  const GroupState* group = state.groups().group_of(node);
-  const GroupPartition* partition = group == nullptr ? nullptr : group->find(reset.partition);
-  const Owner* owner = partition == nullptr ? nullptr : partition->owner(node);
-  return owner != nullptr && owner->began.value() >= 0;
-}
-
 bool is_of_deleted_topic(const ClusterState& state, const note::OffsetCommitted& commit) {
   const GroupState* group = state.groups().find(commit.group);
-  const PartitionState* records = state.find(commit.partition);
   const GroupPartition* own = group == nullptr ? nullptr : group->find(commit.partition);
-  if (own == nullptr || own->acked || records == nullptr) return false;
+  if (own == nullptr || own->acked) return false;
   const auto has_reached = [&](const Reader& one) {
     return one.next >= commit.offset && state.groups().group_of(one.node) == group;
   };
-  const auto had_it = [&](const GroupPartition& one) {
-    const PartitionState* former = state.find(one.ref);
-    return former != nullptr && former != records && former->deleted &&
-           one.ref.partition == records->ref.partition &&
-           former->promise.name == records->promise.name && commit.offset <= former->ghost_end;
-  };
-  return std::ranges::none_of(records->readers, has_reached) &&
-         std::ranges::any_of(group->partitions, had_it);
+  return std::ranges::any_of(group->partitions,
+                             [&](const GroupPartition& one) {
+                               return had_offset(state, one.ref, own->ref, commit.offset);
+                             }) &&
+         std::ranges::none_of(state.find(own->ref)->readers, has_reached);
+}
+
+bool is_of_deleted_topic(const ClusterState& state, NodeIndex node,
+                         const note::PositionReset& reset) {
+  if (reset.cause == note::ResetCause::kRecreated) return true;
+  const GroupPartition* own = read_from_commit(state, node, reset);
+  if (own == nullptr || own->acked || own->last_written) return false;
+  const GroupState& group = *state.groups().group_of(node);
+  const PartitionState* home = home_of(state, group);
+  // A coordinator removes the offsets once, when it sees the deletion. As in Kafka, they stay if it
+  // has not loaded the group then, or if its write fails.
+  return home != nullptr && std::ranges::any_of(group.partitions, [&](const GroupPartition& one) {
+           return had_offset(state, one.ref, own->ref, reset.to) &&
+                  (one.loaded == reset.to || home->changed >= state.find(one.ref)->changed);
+         });
+}
+
+bool reads_on_for_group(const ClusterState& state, NodeIndex node,
+                        const note::PositionReset& reset) {
+  return read_from_commit(state, node, reset) != nullptr &&
+         !is_of_deleted_topic(state, node, reset);
 }
 
 const group::Shard* shard_of(const ServerStep& step, const std::string& group) {

@@ -49,8 +49,12 @@ namespace logarium::checkers {
 // group has neither come that far in the new one nor knowingly committed there.
 [[nodiscard]] bool is_of_deleted_topic(const ClusterState& state,
                                        const note::OffsetCommitted& commit);
+// Whether a member takes a position from a deleted topic into the re-created one: it kept it, or
+// the coordinator did.
+[[nodiscard]] bool is_of_deleted_topic(const ClusterState& state, NodeIndex node,
+                                       const note::PositionReset& reset);
 
-// Whether a member begins where its group had committed: it skips nothing by that.
+// Whether a member begins where its group had committed in this topic: it skips nothing by that.
 [[nodiscard]] bool reads_on_for_group(const ClusterState& state, NodeIndex node,
                                       const note::PositionReset& reset);
 

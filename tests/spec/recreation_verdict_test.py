@@ -196,6 +196,35 @@ class LateCommits(Case):
         self.assertEqual(result['violations'], [])
 
 
+class CoordinatorMissesTheDeletion(Case):
+    TOPIC = {'name': 't', 'assignment': [[1]]}
+    OFFSETS = {'name': '__consumer_offsets', 'assignment': [[3]],
+               'config': {'min.insync.replicas': 1}}
+
+    def passed(self, clients, faults, deletions):
+        for at in deletions:
+            faults += [fault(at, 'delete topic', 't'), fault(at + 0.5, 'create topic', self.TOPIC)]
+        result = run(topics=[self.TOPIC, self.OFFSETS], clients=clients, faults=faults,
+                     duration='90s')
+        self.assertEqual(result['verdict'], 'pass', result['violations'])
+        return result
+
+    def test_an_offset_that_it_loads_later_applies_to_the_new_topic(self):
+        result = self.passed([producer(rate='20/s'), member(config={'session.timeout.ms': 6000})],
+                             [fault(9, 'crash', 'broker(3)', 15),
+                              fault(14, 'crash', 'members(g)', 25)], [10, 11.5])
+        self.assertIn('offset committed for a deleted topic',
+                      result['records']['consumers'][0]['skip_reasons'])
+
+    def test_with_late_metadata_it_stores_a_commit_for_the_deleted_topic(self):
+        late = {'from': 'controllers', 'to': 'broker(3)', 'api': 'Fetch', 'by': '1800ms'}
+        result = self.passed([producer(rate='20/s', records=100),
+                              member(config={'auto.commit.interval.ms': 500})],
+                             [fault(9.9, 'latency', late, 6), fault(14, 'crash', 'members(g)', 1)],
+                             [10])
+        self.assertLessEqual({'G4', 'G5'}, {one['id'] for one in result['excuses']})
+
+
 class DeletedForGood(Case):
     def deleted(self, protocol, seconds):
         config = {'group.protocol': protocol, 'max.poll.interval.ms': seconds * 1000}
