@@ -1,11 +1,28 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <bit>
+#include <string>
+
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
 namespace {
+
+// The controller fills the ELR by a raised min.insync.replicas before the leader has read it.
+std::string late_min_isr(const ClusterState& state, const PartitionState& partition,
+                         NodeIndex leader) {
+  const bool late = std::ranges::any_of(state.nodes(), [&](const NodeState& node) {
+    return node.metadata_applied > state.node(leader).metadata_applied;
+  });
+  if (!late || partition.elr.value() == 0 ||
+      std::popcount(partition.isr.value()) >= partition.effective_min_isr())
+    return {};
+  return fmt::format("; the ISR is below min.insync.replicas={}, but the leader's metadata is late",
+                     partition.promise.min_insync_replicas);
+}
 
 // Property R2; hachikuji kafka-specification StrongIsr, Vanlightly LeaderCandidateCompleteness.
 class ValidHighWatermark final : public CheckerOf<ValidHighWatermark> {
@@ -37,8 +54,9 @@ class ValidHighWatermark final : public CheckerOf<ValidHighWatermark> {
       if (replica.log_end >= moved.high_watermark) continue;
       report(findings, at,
              {fmt::format("the leader of {} committed records that {}, a member of the ISR or the "
-                          "ELR, does not have",
-                          name_of(partition.ref), name_of(replica.id)),
+                          "ELR, does not have{}",
+                          name_of(partition.ref), name_of(replica.id),
+                          late_min_isr(state, partition, at.node)),
               fmt::format("a high watermark of at most {}", replica.log_end.value()),
               fmt::format("high watermark {}", moved.high_watermark.value()),
               with_loss(causes_in(partition), partition, &replica)});
