@@ -45,6 +45,13 @@ class Seeds(unittest.TestCase):
         self.assertEqual(found['verdict'], 'pass')
         self.assertIn('sent-in-new-epoch', found['properties']['R15']['excuses'])
 
+    def test_a_static_member_is_fenced_after_its_coordinator_moved(self):
+        self.assertEqual(result('rare', 1176)['verdict'], 'pass')
+
+    def test_r2_names_the_race_of_a_raised_min_isr(self):
+        self.assertIn("below min.insync.replicas=3, but the leader's metadata is late",
+                      result('eligibility', 1069)['violations'][0]['explanation'])
+
     def test_a_group_that_is_served_a_corrupt_batch_does_not_converge(self):
         found = run(
             duration='130s', cluster={'config': {'logarium.log.tail.bytes': 0}},
