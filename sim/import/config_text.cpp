@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/config/kafka_names.hpp"
@@ -31,7 +32,7 @@ struct FencedLine {
   bool fence_before = false, fence_after = false;
 };
 
-FencedLine without_fences(std::string_view line) {
+FencedLine without_fences(std::string_view line, bool inside) {
   FencedLine out{line};
   const std::string_view bare = without_blanks(line);
   if (bare.starts_with("```") || bare.starts_with("~~~")) {
@@ -45,26 +46,31 @@ FencedLine without_fences(std::string_view line) {
     return {bare.substr(1, bare.size() - 2)};
   }
   for (const std::string_view fence : {"```", "{code}", "{noformat}"}) {
-    if (!without_blanks(out.text).ends_with(fence)) continue;
-    out.text = out.text.substr(0, out.text.rfind(fence));
-    out.fence_after = true;
+    if (inside == out.fence_before || !without_blanks(out.text).ends_with(fence)) continue;
+    // Code within one line is no block.
+    return {out.text.substr(0, out.text.rfind(fence)), false, inside};
   }
   return out;
 }
 
 bool is_head(std::string_view line) {
   line = without_blanks(line);
-  return line.ends_with(kHead) && !line.starts_with('#') && !line.starts_with('!');
+  return (line.ends_with(kHead) || line.find("KafkaConfig values:") != kNowhere) &&
+         !line.starts_with('#') && !line.starts_with('!');
+}
+
+std::string_view kind_in(std::string_view head) {
+  for (const std::string_view kind : {"Kafka", "Producer", "Consumer"}) {
+    if (head.substr(0, head.rfind(kHead)).ends_with(kind)) return kind;
+  }
+  return {};
 }
 
 // "kafka-1" of "kafka-1  | ...": Docker Compose mixes the lines of its containers.
 std::string_view container_of(std::string_view line) {
-  const std::string_view before = without_blanks(line.substr(0, line.find(" |")));
-  return line.find(" |") != kNowhere && before.find_first_of(" \t=") == kNowhere ? before : "";
-}
-
-std::vector<std::string_view> words_before_value(std::string_view line) {
-  return split(line.substr(0, line.find(" =")), " \t");
+  const std::size_t bar = line.find(" |");
+  const std::string_view before = without_blanks(line.substr(0, bar == kNowhere ? 0 : bar));
+  return before.find_first_of(" \t=:,") == kNowhere ? before : "";
 }
 
 bool is_client_config(const std::string& name) {
@@ -86,16 +92,19 @@ std::string logged_value(std::string_view text) {
 // The lines of a dump have one shape. Other messages may stand between them or follow, so after one
 // of those only a known config counts; of a client, one that continues the alphabetical order.
 LoggedConfigs::Dump dump_at(const TextLines& lines, std::size_t head, std::vector<bool>& taken) {
-  const std::string_view title = lines[head].substr(0, lines[head].rfind(kHead));
-  LoggedConfigs::Dump out{title.substr(title.find_last_of(" \t.:]") + 1), {}};
-  std::size_t words = 0;
+  constexpr std::size_t kForeignLinesMax = 1000;
+  LoggedConfigs::Dump out{kind_in(lines[head]), static_cast<int>(head + 1), {}};
+  const bool mixed = head + 1 < lines.size() && !container_of(lines[head + 1]).empty();
+  std::size_t words = 0, own = head;
   std::string last;
   bool interrupted = false;
-  for (std::size_t i = head + 1; i < lines.size(); ++i) {
+  for (std::size_t i = head + 1; i < lines.size() && i - own < kForeignLinesMax; ++i) {
     const std::string_view line = lines[i];
-    if (without_blanks(line).empty() || container_of(line) != container_of(lines[head])) continue;
+    if (without_blanks(line).empty() || (mixed && container_of(line) != container_of(lines[head])))
+      continue;
     if (is_head(line)) break;
-    const std::vector<std::string_view> before = words_before_value(line);
+    own = i;
+    const std::vector<std::string_view> before = split(line.substr(0, line.find(" =")), " \t");
     const bool sets = line.find(" =") != kNowhere && !before.empty();
     if (words == 0 && sets) words = before.size();
     interrupted = interrupted || !sets || before.size() != words;
@@ -118,19 +127,26 @@ std::string_view entity_in(std::string_view line) {
   constexpr std::string_view kFor = "onfigs for ", kAre = " are:";
   line = without_blanks(line);
   const std::size_t at = line.find(kFor);
-  if (at == kNowhere || !line.ends_with(kAre) || line.starts_with('#')) return {};
+  const std::string_view before = line.substr(0, at);
+  const bool is_title =
+      before == "C" || before == "All c" || before == "Dynamic c" || before == "Default c";
+  if (at == kNowhere || !line.ends_with(kAre) || !is_title) return {};
   line.remove_suffix(kAre.size());
   return line.substr(std::min(at + kFor.size(), line.size()));
 }
 
 // Files that head or tail has joined, and the brokers of kafka-configs.
 Result<std::vector<Entries>> listed_servers(std::string_view text) {
+  std::set<std::string> ids;
+  for (const live::PropertyLine& entry : live::parse_properties(text)) {
+    if (entry.name == "broker.id" || entry.name == "node.id") ids.insert(entry.value);
+  }
   std::vector<std::string> parts(1);
   for (int number = 1; const std::string_view line : lines_with_empty_ones(text)) {
     if (const std::string_view entity = entity_in(line); entity.starts_with("broker ")) {
       parts.push_back(fmt::format("broker.id={}\n", entity.substr(entity.find(' '))));
     } else if (entity.starts_with("brokers ") || line.starts_with("==> ")) {
-      parts.emplace_back();
+      if (!entity.empty() || ids.size() > 1) parts.emplace_back();
     } else if (!entity.empty()) {
       return Error{
           fmt::format("{}: these configs are not a broker's; those of topics come with "
@@ -154,7 +170,8 @@ std::string without_markup(std::string_view text, const std::string& file, Notes
   std::vector<FencedLine> lines;
   int fences = 0;
   for (const std::string_view line : lines_with_empty_ones(plain)) {
-    const FencedLine& one = lines.emplace_back(without_fences(without_leading_quotes(line)));
+    const FencedLine& one =
+        lines.emplace_back(without_fences(without_leading_quotes(line), fences % 2 != 0));
     fences += (one.fence_before ? 1 : 0) + (one.fence_after ? 1 : 0);
   }
   const bool has_blocks = fences > 0 && fences % 2 == 0;
@@ -173,25 +190,43 @@ std::string without_markup(std::string_view text, const std::string& file, Notes
   return out;
 }
 
-LoggedConfigs logged_configs(std::string_view text) {
+LoggedConfigs logged_configs(std::string_view text, Notes& notes) {
   const TextLines lines = lines_with_empty_ones(text);
   std::vector<bool> taken(lines.size());
   LoggedConfigs out;
+  if (std::ranges::none_of(lines, is_head)) return out;
+  bool continues = false;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (is_head(lines[i])) out.dumps.push_back(dump_at(lines, i, taken));
-    const std::string name(without_blanks(lines[i].substr(0, lines[i].find('='))));
-    if (!taken[i] && (is_client_config(name) || scenario::is_of_servers(name)))
-      out.properties.append(without_blanks(lines[i])) += '\n';
+    const std::string_view before = lines[i].substr(0, lines[i].find('='));
+    const std::string name(without_blanks(before));
+    const bool sets = !taken[i] && before != lines[i] &&
+                      (is_client_config(name) || scenario::is_of_servers(name));
+    const bool kept = continues || (sets && !before.ends_with(' '));
+    if (sets && !kept)
+      notes.add(Notes::Kind::kLeftOut, "logged configs that are not below their \"Config values:\"",
+                name);
+    out.properties.append(kept ? lines[i] : "") += '\n';
+    continues = kept && lines[i].ends_with('\\');
   }
   return out;
 }
 
-Result<std::vector<Entries>> server_entries(std::string_view text) {
-  LoggedConfigs logged = logged_configs(text);
-  if (logged.dumps.empty()) return listed_servers(text);
-  std::vector<Entries> out = {live::parse_properties(logged.properties)};
-  for (LoggedConfigs::Dump& dump : logged.dumps) {
-    if (dump.kind == "Kafka") out.push_back(std::move(dump.entries));
+Result<std::vector<Entries>> server_entries(std::string_view text, Notes& notes) {
+  LoggedConfigs logged = logged_configs(text, notes);
+  std::erase_if(logged.dumps, [](const auto& dump) { return dump.kind != "Kafka"; });
+  if (logged.dumps.empty())
+    return listed_servers(logged.properties.empty() ? text : logged.properties);
+  // Other lines belong to the dump above them, or to the first.
+  std::vector<Entries> out;
+  const Entries others = live::parse_properties(logged.properties);
+  auto other = others.begin();
+  for (std::size_t i = 0; i < logged.dumps.size(); ++i) {
+    Entries& entries = out.emplace_back(std::move(logged.dumps[i].entries));
+    const bool last = i + 1 == logged.dumps.size();
+    for (; other != others.end() && (last || other->line < logged.dumps[i + 1].line); ++other)
+      entries.push_back(*other);
+    std::ranges::stable_sort(entries, {}, &live::PropertyLine::line);
   }
   return out;
 }

@@ -20,16 +20,17 @@ using Entries = std::vector<live::PropertyLine>;
 
 struct LoggedConfigs {
   struct Dump {
-    std::string_view kind;  // "Kafka", "Producer", "AdminClient"
-    Entries entries;        // without unset ones
+    std::string_view kind;  // "Kafka", "Producer", "Consumer" or empty
+    int line = 0;
+    Entries entries;  // without unset ones
   };
   std::vector<Dump> dumps;  // none: the text is no log
-  std::string properties;   // other lines that set a config of Kafka
+  std::string properties;   // the log's NAME=VALUE lines, each with its number
 };
-[[nodiscard]] LoggedConfigs logged_configs(std::string_view text);
+[[nodiscard]] LoggedConfigs logged_configs(std::string_view text, Notes& notes);
 
 // The configs of each server that the text describes. Error: "LINE: ...", for those of a topic or
 // another entity.
-[[nodiscard]] Result<std::vector<Entries>> server_entries(std::string_view text);
+[[nodiscard]] Result<std::vector<Entries>> server_entries(std::string_view text, Notes& notes);
 
 }  // namespace logarium::importer

@@ -263,7 +263,7 @@ void take_zookeeper(Properties& given, Facts& facts) {
 }
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  const auto servers = server_entries(without_markup(text, file, facts.notes));
+  const auto servers = server_entries(without_markup(text, file, facts.notes), facts.notes);
   if (!servers) return Error{file + ':' + servers.error().message};
   const auto of_servers = [](const live::PropertyLine& entry) {
     return scenario::is_of_servers(entry.name) &&
@@ -283,7 +283,7 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
 
 Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
   const std::string plain = without_markup(text, file, facts.notes);
-  const LoggedConfigs logged = logged_configs(plain);
+  const LoggedConfigs logged = logged_configs(plain, facts.notes);
   bool found = false;
   // A log shows what is in force, so it comes last.
   for (const Result<Entries>& entries :

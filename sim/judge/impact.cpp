@@ -192,7 +192,8 @@ class ImpactFinder {
     auto& changes = wait.stretches.back().phases;
     for (const auto& [from, to, cause] : phases) {
       std::string why = why_of(cause, kind);
-      if (changes.empty() || why != changes.back().why) changes.push_back({from, cause.why, std::move(why)});
+      if (changes.empty() || why != changes.back().why)
+        changes.push_back({from, cause.why, std::move(why)});
     }
     wait.total = wait.total + (phases.back().to - phases.front().from);
     for (Impact::Reason& reason : reasons) {

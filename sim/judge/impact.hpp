@@ -37,7 +37,7 @@ struct Impact {
       Why cause = Why::kUnknown;
       std::string why;
     };
-    std::vector<Phase> phases = {};  // when each cause began
+    std::vector<Phase> phases = {};            // when each cause began
     std::optional<std::uint32_t> client = {};  // if clients can share the wait's transactional id
   };
   // All that one party waited for one thing.

@@ -8,27 +8,37 @@
 #include "engine/base/time_text.hpp"
 #include "sim/judge/counts.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/config_names.hpp"
 
 namespace logarium::run {
 namespace {
 
-// When the reader first had the partition, and the end of the log at that time. If its first
-// rebalance took longer than the initial delay can, its start counts instead.
-std::pair<Instant, Offset> first_assignment(const Run& run, const history::Reader& reader,
+// Whether more than a rebalance kept the group from the partition before that time.
+bool was_held_up(const Run& run, const CauseLog::Party& party, const history::Reading& reading,
+                 Instant until) {
+  Duration sum;
+  for (const history::Reading::Stall& stall : reading.stalls) {
+    if (stall.period.from >= until) break;
+    for (const auto& [from, to, cause] :
+         run.causes().phases(party, {stall.period.from, std::min(stall.period.to, until)})) {
+      const Why why = cause.why;
+      if (row_of(why).time == WhyRow::Time::kHides && why != Why::kUnknown &&
+          why != Why::kUnassigned && why != Why::kSlowMember)
+        sum = sum + (to - from);
+    }
+  }
+  return sum > history::kStall;
+}
+
+// When the reader first had the partition, or should have, and the end of the log at that time.
+std::pair<Instant, Offset> first_assignment(const Run& run, history::ReaderId id,
                                             const history::Reading& reading, PartitionRef ref) {
+  const history::Reader& reader = run.history().readers()[id];
   if (!reader.joins) return {reading.wanted_at, reading.end_when_wanted};
   const auto& groups = run.group_costs().groups();
   const auto group = groups.find(group_ref(reader.group));
   if (group == groups.end() || !group->second.partitions.contains(ref)) return {kNever, Offset(0)};
   const GroupCosts::Partition& own = group->second.partitions.at(ref);
-  const Duration usual =
-      milliseconds(2 * scenario::config_number(run.plan().model.cluster.config,
-                                               scenario::ConfigKind::kServer,
-                                               "group.initial.rebalance.delay.ms")) +
-      history::kStall * 2;
-  if (reading.wanted_at != kNever && own.first_assignment > reading.wanted_at + usual &&
-      !reading.stalls.empty())
+  if (was_held_up(run, {CauseLog::Party::Kind::kReader, id, ref}, reading, own.first_assignment))
     return {reading.wanted_at, reading.end_when_wanted};
   return {own.first_assignment, own.end_at_first_assignment};
 }
@@ -46,7 +56,7 @@ void add_late_positions(const Run& run, Evidence& evidence) {
     if (!evidence.covers(partition.topic) || run.suite().state().is_fuzzed(partition.topic))
       continue;
     for (const auto& [id, reading] : partition.readings) {
-      const auto [since, end] = first_assignment(run, run.history().readers()[id], reading, ref);
+      const auto [since, end] = first_assignment(run, id, reading, ref);
       if (reading.first_position_by != history::Skip::kNoCommittedOffset ||
           since >= reading.positioned_at)
         continue;

@@ -234,7 +234,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> unanswered_metadata(const Request& request,
                                                          std::optional<NodeIndex> broker) const;
-  [[nodiscard]] std::optional<Cause> gives_up_early(NodeIndex client) const;
+  [[nodiscard]] std::optional<Cause> gives_up_early(const Request& request) const;
   [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;

@@ -17,6 +17,14 @@ constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a refused request at least once a second, unless their backoff was raised.
 constexpr Duration kAnswerHolds = milliseconds(1500);
 
+// What a client is seen doing between two attempts.
+bool is_consequence(Why why) {
+  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
+                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
+                                   Why::kReconnectBackoff, Why::kConnecting,   Why::kNotResumed};
+  return std::ranges::count(kConsequences, why) > 0;
+}
+
 }  // namespace
 
 // No record that the producer sends is larger than its max.request.size.
@@ -125,6 +133,8 @@ Cause Blame::follow(const Request& request) const {
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
   const Cause cause = or_setback(request.client, at_client(request, broker));
+  if (auto impatient = is_consequence(cause.why) ? gives_up_early(request) : std::nullopt)
+    return *impatient;
   if (cause.why != Why::kRefused || cause.error != protocol::ErrorCode::kNotEnoughReplicas)
     return cause;
   return with_cut(cause, stale_broker(request.client, partition, blocker.node));
@@ -303,25 +313,20 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
                            denial->second.at <= fault->second + kAnswerHolds);
     return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
   }
-  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
-                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
-                                   Why::kReconnectBackoff, Why::kConnecting,   Why::kNotResumed};
-  if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
+  if (!is_consequence(cause.why)) return cause;
   if (denied) return instead(Why::kDenied, {}, denial->second.error);
   if (cause.why == Why::kLinger) return cause;
   for (const auto& [to, last] : clues_.failures_of(client)) {
     if (last.drops.until > now && cause.node.value_or(to.first) == to.first)
       return instead(Why::kDropped, to.first, {});
   }
-  std::optional<Cause> impatient = gives_up_early(client);
-  if (!impatient) return cause;
-  impatient->step = cause.step;
-  return *impatient;
+  return cause;
 }
 
 // A simulated client's own timeout keeps ending its connections. That is the cause unless the
-// broker is silent.
-std::optional<Cause> Blame::gives_up_early(NodeIndex client) const {
+// broker is silent, or could not answer in any time.
+std::optional<Cause> Blame::gives_up_early(const Request& request) const {
+  const NodeIndex client = request.client;
   const client::ClientNode* node = library(client);
   const rpc::Timeouts timeouts = node == nullptr ? rpc::Timeouts{} : node->timeouts();
   if (!timeouts.previous || !clues_.failures_of(client).empty() ||
@@ -340,6 +345,15 @@ std::optional<Cause> Blame::gives_up_early(NodeIndex client) const {
   for (const NodeIndex broker : scene_.driver.roster().brokers) {
     if (peer.value_or(broker) == broker && (!runs(broker) || silent(client, broker)))
       return silent(client, broker);
+  }
+  std::vector<const PartitionState*> needed;
+  if (request.replicated) needed.push_back(request.partition);
+  for (const auto& [ref, uid] : node->oldest_records()) needed.push_back(scene_.state.find(ref));
+  for (const PartitionState* partition : needed) {
+    std::optional<Cause> trouble = timeouts.connecting ? std::nullopt : unwritable(partition);
+    if (!trouble || trouble->why == Why::kSlowNetwork) continue;
+    if (partition == request.partition) trouble->via.reset();
+    return trouble;
   }
   return Cause{timeouts.connecting ? Why::kConnectsTimeOut : Why::kRequestsTimeOut, {}, advice};
 }

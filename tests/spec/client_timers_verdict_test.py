@@ -39,6 +39,15 @@ class Timers(Case):
             self.assertNotIn('timeout too short', str(result['availability']))
             self.assertRegex(result['availability']['without_writes'][0]['why'], '^leader')
 
+    def test_nor_while_the_leader_waits_for_a_silent_follower(self):
+        link = {'from': 'leader(t-0)', 'to': 'follower(t-0)[0]'}
+        for silent in fault(5, 'cut', link, 20), fault(5, 'pause', 'follower(t-0)[0]', 6):
+            result = run(clients=[producer(config={'request.timeout.ms': 200})], faults=[silent],
+                         duration='60s')
+            wait = result['availability']['without_writes'][0]
+            self.assertEqual(wait['why'], 'followers do not answer')
+            self.assertNotIn('request.timeout.ms', str(wait))
+
     def test_attempts_to_connect_that_succeed_name_no_timeout(self):
         config = {'fetch.min.bytes': 10**6, 'fetch.max.wait.ms': 10000, 'request.timeout.ms': 5000}
         result = run(clients=[producer(), member(config=config)], duration='60s')
@@ -74,6 +83,12 @@ class Limits(Case):
                          faults=[fault(at, 'cut', {'from': 'client(c-1)'}, 25)], duration='60s',
                          expect={'at most': {'skipped': 0}})
             self.assertEqual(result['verdict'], verdict, result['reasons'])
+
+    def test_members_that_extend_the_initial_delay_leave_no_doubt(self):
+        members = [member(start=f'{at}s', config={'auto.offset.reset': 'latest'}) for at in (5, 7, 9)]
+        result = run(clients=[producer(), *members], faults=[fault(35, 'crash', 'leader(t-0)', 5)],
+                     duration='60s', expect={'at most': {'skipped': 0}})
+        self.assertEqual(result['verdict'], 'pass', result['reasons'])
 
 
 if __name__ == '__main__':

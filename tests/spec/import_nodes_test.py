@@ -74,7 +74,11 @@ class Nodes(unittest.TestCase):
                      '{code:java}acks=0\nlinger.ms=9{code}', '{noformat}\nacks=0\nlinger.ms=9\n{noformat}',
                      '\u00a0 acks=0\n\u200blinger.ms\u00a0=\u00a09', '`acks=0`\n`linger.ms=9`',
                      'INFO ProducerConfig values: \n\n\tacks = 0\n\n\tlinger.ms = 9\n',
-                     'acks=0\nINFO ProducerConfig values: \n\tlinger.ms = 9\n'):
+                     'acks=0\nINFO ProducerConfig values: \n\tlinger.ms = 9\n',
+                     'acks=0\n# ```\n```linger.ms=9```\n# ```\n',
+                     'sasl.jaas.config=a \\\n b;\nacks=0\nx|ProducerConfig values:\n\tlinger.ms = 9',
+                     '\tgroup.id = null\n10:00:00,1 | INFO | ProducerConfig values: \n\tacks = 0\n'
+                     '\tlinger.ms = 9\n10:00:00,2 | INFO | AdminClientConfig values: \n\tretries = 1'):
             self.assertEqual(self.imported(CLEAN, clients=[text]), expected, text)
             self.assertNotIn('not named like a config', self.notes)
 
