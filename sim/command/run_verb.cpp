@@ -183,7 +183,8 @@ bool run_again_as_asked(Job& job, run::Outcome& outcome) {
   outcome.interrupted = true;
   outcome.as_expected = false;
   if (outcome.verdict == run::Verdict::kPass) outcome.verdict = run::Verdict::kInconclusive;
-  outcome.reasons.push_back({"interrupted", "the runs of --verify or --explain were not done"});
+  outcome.reasons.push_back(
+      {"interrupted", "the runs of --verify, --explain or --explain-faults were not done"});
   return true;
 }
 

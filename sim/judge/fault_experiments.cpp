@@ -60,19 +60,20 @@ void compare_waits(const Impact& before, const Impact& after, FaultExperiment& o
   }
 }
 
-// Counts of harm to records, and those that have a limit.
+// Counts of what became of records, and those that have a limit.
 void compare_counts(const scenario::Model& model, const Outcome& before, const Outcome& after,
                     FaultExperiment& out) {
-  const std::set<std::string> harms = {
-      "lost",        "failed",       "skipped",         "undelivered",    "never processed",
-      "inputs lost", "stored twice", "delivered twice", "inputs doubled", "reordered"};
+  const std::set<std::string> of_records = {"lost",         "failed",          "skipped",
+                                            "undelivered",  "never processed", "inputs lost",
+                                            "stored twice", "delivered twice", "inputs doubled",
+                                            "reordered",    "acked",           "consumed"};
   for (const auto& [name, from] : before.counts) {
     if (!after.counts.contains(name)) continue;
     const std::int64_t to = after.counts.at(name);
     const auto limit = model.expect.at_most.find(name);
     const bool crosses =
         limit != model.expect.at_most.end() && (from > limit->second) != (to > limit->second);
-    if (crosses || (harms.contains(name) && std::max(from, to) * 2 > std::min(from, to) * 3))
+    if (crosses || (of_records.contains(name) && std::max(from, to) * 2 > std::min(from, to) * 3))
       out.counts.push_back({name, from, to});
   }
 }
@@ -104,7 +105,7 @@ void compare_faults(const Outcome& before, const Outcome& after, FaultExperiment
     }
   }
   for (const auto& [origin, fault] : after.applied_faults) {
-    if (!before.applied_faults.contains(origin)) out.faults_changed.push_back(fault.name);
+    if (!before.applied_faults.contains(origin)) out.faults_new.push_back(fault.name);
   }
 }
 
@@ -127,7 +128,12 @@ std::vector<FaultExperiment> try_without_faults(const scenario::Plan& plan, cons
                                                 const RunOptions& options, const Finisher& finish) {
   std::vector<FaultExperiment> out;
   for (const auto& [origin, fault] : outcome.applied_faults) out.push_back({origin, fault.name});
-  if (out.size() > 1) out.push_back({std::nullopt, "any fault"});
+  // A fault that found its target down may be applied in the place of the other.
+  const auto is_another = [&out](const scenario::Fault& one) {
+    return one.origin != out.front().origin;
+  };
+  if (!out.empty() && std::ranges::any_of(plan.model.faults, is_another))
+    out.push_back({std::nullopt, "any fault"});
   for (auto one = out.begin(); one != out.end(); ++one) {
     Run run(without(plan, one->origin), options);
     if (!finish(run)) return {out.begin(), one};

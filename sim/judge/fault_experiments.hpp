@@ -16,8 +16,8 @@ inline constexpr Duration kWaitNoise = seconds(2);
 // By their place in the scenario.
 [[nodiscard]] std::map<std::size_t, AppliedFault> applied_faults_of(const Run& run);
 
-// One run for each fault that was applied and, if there are several, one without any; until one is
-// stopped. REQUIRES: `outcome` is that of this plan.
+// One run for each fault that was applied and, if the plan has several, one without any; until one
+// is stopped. REQUIRES: `outcome` is that of this plan.
 [[nodiscard]] std::vector<FaultExperiment> try_without_faults(const scenario::Plan& plan,
                                                               const Outcome& outcome,
                                                               const RunOptions& options,

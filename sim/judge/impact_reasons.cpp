@@ -74,11 +74,12 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   // A session runs from the last heartbeat before the crash, and an advised one has room for two.
   if (why == Why::kMemberDied)
     least = std::min(least, timeout - (std::min(timeout, milliseconds(advice.other)) + kStall) / 2);
-  // A crash loop or a new coordinator can cost two sessions, and a slow follower may catch up once
+  // A crash loop or a failover can cost two sessions, and a slow follower may catch up once
   // before it leaves the ISR. A client may retry once at a leader that does not know of its
   // successor.
   const bool twice = why == Why::kFormerLeader || is_member_gone(why) || why == Why::kMemberHangs ||
-                     why == Why::kSlowDisk || why == Why::kSlowProcess;
+                     why == Why::kSlowDisk || why == Why::kSlowProcess ||
+                     !reason.cause.session.empty();
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
          reason.lasted <= timeout * (twice ? 6 : 3) / 2 + kStall;
 }
@@ -100,7 +101,7 @@ bool hides_earlier_ones(const Phase& phase, Duration wait) {
   const bool rounds = (cause.advice.setting == "request.timeout.ms" &&
                        milliseconds(cause.advice.value) * 2 <= wait) ||
                       (cause.why == Why::kSlowMember && lasted * 10 <= wait);
-  const bool follows = cause.recovering && lasted < kStall * 3;
+  const bool follows = (cause.recovering || cause.why == Why::kConnecting) && lasted < kStall * 3;
   // With a shorter session the takeover would have been over before a brief trouble began.
   const bool avoided = cause.underlying.of_member && lasted * 3 < cause.underlying.below * 2;
   return row_of(cause.why).time == WhyRow::Time::kHides && !rounds && !follows && !avoided;

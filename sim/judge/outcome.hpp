@@ -125,7 +125,7 @@ struct FaultExperiment {
   std::vector<Count> counts = {};
   // Waits of one kind that change in the same direction stand together, the greatest change first.
   std::vector<std::vector<Wait>> waits = {};
-  std::vector<std::string> faults_gone = {}, faults_changed = {};
+  std::vector<std::string> faults_gone = {}, faults_new = {}, faults_changed = {};
 };
 
 inline constexpr checkers::Property kEnsure{

@@ -327,8 +327,11 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   Cause cause{Why::kFollower, follower};
   if (runs(follower))
     cause.why = of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower));
-  // A leader that cannot reach the controller cannot shrink its ISR either.
-  if (loses_session(leader)) return cause;
+  // A leader that cannot reach the controller cannot shrink its ISR either, but is replaced.
+  if (loses_session(leader)) {
+    if (!loses_session(follower)) cause.advice = session_timeout(leader);
+    return cause;
+  }
   if (loses_session(follower) || restarted) {
     // The leader looks for lagging followers twice within the lag time.
     const bool shrinks_first =

@@ -329,9 +329,15 @@ std::optional<Cause> Blame::gives_up_early(const Request& request) const {
   const NodeIndex client = request.client;
   const client::ClientNode* node = library(client);
   const rpc::Timeouts timeouts = node == nullptr ? rpc::Timeouts{} : node->timeouts();
-  if (!timeouts.previous || !clues_.failures_of(client).empty() ||
-      *timeouts.last - *timeouts.previous > timeouts.limit + kAnswerHolds ||
-      scene_.world.clock(client).monotonic - *timeouts.last > kAnswerHolds)
+  if (!timeouts.previous || request.config == nullptr || !clues_.failures_of(client).empty())
+    return std::nullopt;
+  const Duration pause = std::max(
+      kAnswerHolds,
+      milliseconds(std::min<std::int64_t>(request.config->reconnect_backoff_max_ms, 60'000) * 3 /
+                   2));
+  const bool waits = request.blocker.kind == BlockerKind::kReconnectBackoff;
+  if (*timeouts.last - *timeouts.previous > timeouts.limit + pause ||
+      scene_.world.clock(client).monotonic - *timeouts.last > (waits ? pause : kAnswerHolds))
     return std::nullopt;
   const ClientConfig usual;
   const Advice advice{

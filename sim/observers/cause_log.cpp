@@ -402,7 +402,7 @@ void CauseLog::add(const Party& party, const Cause& found, Instant now) {
   Cause cause = found.why == Why::kUnknown && found.in_transit
                     ? Cause{Why::kSlowNetwork, found.in_transit, {}, {}, found.via, found.step}
                     : found;
-  sessions_.add_to(cause);
+  sessions_.add_to(cause, now);
   std::vector<Phase>& phases = seen_.get(party).value;
   if (phases.empty() || phases.back().cause != cause) phases.push_back({now, now, cause});
   phases.back().to = now;

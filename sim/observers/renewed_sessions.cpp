@@ -54,12 +54,13 @@ void RenewedSessions::on_note(const Scene& scene, NodeIndex node, const Note& no
   }
 }
 
-void RenewedSessions::add_to(Cause& cause) const {
+void RenewedSessions::add_to(Cause& cause, Instant now) const {
   const bool of_node = is_leader_away(cause.why) || cause.why == Why::kFollower ||
                        cause.why == Why::kMemberDied || cause.why == Why::kMemberHangs;
   if (!of_node || !cause.node || !cause.advice.setting.ends_with("session.timeout.ms")) return;
   const auto silence = silent_.find(*cause.node);
-  if (silence != silent_.end() && !silence->second.renewal.empty())
+  if (silence != silent_.end() && !silence->second.renewal.empty() &&
+      now - silence->second.since > milliseconds(cause.advice.value))
     cause.session = silence->second.renewal;
 }
 

@@ -20,8 +20,8 @@ class RenewedSessions {
                   note::GroupCoordinatorLoaded>();
 
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
-  // Says so if the cause is such a session.
-  void add_to(Cause& cause) const;
+  // Says so if the cause is such a session, and the first one would be over.
+  void add_to(Cause& cause, Instant now) const;
 
  private:
   struct Silence {

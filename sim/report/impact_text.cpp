@@ -166,7 +166,7 @@ std::string latency_text(std::string_view kind, const Impact::Latency& latency) 
                      brief(latency.max));
 }
 
-// "a, b, c and 2 more"
+// "a; b; c; 2 more"
 std::string first_of(const std::vector<std::string>& names) {
   const std::size_t shown = std::min(names.size(), kReasonsShown);
   return printable(
@@ -197,6 +197,8 @@ std::string differences_text(const FaultExperiment& one) {
         fmt::format("    about the same: no wait changes by more than {}\n", to_string(kWaitNoise));
   if (!one.faults_gone.empty())
     out += fmt::format("    also not applied then: {}\n", first_of(one.faults_gone));
+  if (!one.faults_new.empty())
+    out += fmt::format("    applied only then: {}\n", first_of(one.faults_new));
   if (!one.faults_changed.empty())
     out += fmt::format("    at other times or targets then: {}\n", first_of(one.faults_changed));
   return out;
@@ -300,7 +302,7 @@ std::string fault_experiments_text(const Outcome& outcome) {
   if (outcome.applied_faults.empty()) out += "  no fault was applied\n";
   for (const FaultExperiment& one : *outcome.fault_experiments)
     out += fmt::format("  without {}:\n{}", printable(one.fault), differences_text(one));
-  return out;
+  return outcome.interrupted ? out + "  interrupted\n" : out;
 }
 
 }  // namespace logarium::run

@@ -297,6 +297,7 @@ Json fault_experiment_json(const FaultExperiment& one) {
             {"counts", Json::object()},
             {"waits", Json::array()},
             {"faults_gone", one.faults_gone},
+            {"faults_new", one.faults_new},
             {"faults_changed", one.faults_changed}};
   for (const auto& [name, before, after] : one.counts)
     json["counts"][name] = {{"before", before}, {"after", after}};

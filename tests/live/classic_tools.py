@@ -14,7 +14,7 @@ from classic_quick_start import ZOOKEEPER, Brokers, partitions_in, quick_start
 from kafka_tools import install
 from serving import PATIENCE_S, check, eventually, main
 from wire import ask
-from zookeeper_steps import ZooKeeper, word, write_file
+from zookeeper_steps import ZooKeeper, serves, write_file
 
 JVM_PATIENCE_S = 5 * PATIENCE_S
 TOPIC = 2  # the type of a config resource
@@ -161,7 +161,7 @@ def on_apache_zookeeper_with_a_chroot():
     with Brokers() as brokers:
         path = write_file(brokers.folder / 'zookeeper', *ZOOKEEPER, port=brokers.zookeeper_port)
         brokers.enter_context(running('org.apache.zookeeper.server.ZooKeeperServerMain', path))
-        eventually(lambda: 'Mode' in word(brokers.connect, 'srvr'), 'it serves', JVM_PATIENCE_S)
+        eventually(lambda: serves(brokers.connect), 'it serves', JVM_PATIENCE_S)
         brokers.connect += '/kafka'
         play(brokers, '--zookeeper', brokers.connect)
 

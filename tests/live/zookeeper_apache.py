@@ -13,7 +13,8 @@ import tempfile
 
 from kafka_tools import install
 from serving import PATIENCE_S, check, consume_all, eventually, free_ports, kcat, logarium, main
-from zookeeper_steps import ZooKeeper, ensemble_files, play, retried, session, word, write_file
+from zookeeper_steps import (ZooKeeper, ensemble_files, play, retried, serves, session, word,
+                             write_file)
 
 KAFKA = '3.9.2'  # with ZooKeeper 3.8.4
 JVM_PATIENCE_S = 5 * PATIENCE_S
@@ -41,7 +42,7 @@ def apache_zookeeper_gives_the_expected_results():
         path = write_file(pathlib.Path(name), 'admin.enableServer=false',
                           port=address.split(':')[1])
         with running('org.apache.zookeeper.server.ZooKeeperServerMain', path):
-            eventually(lambda: 'Mode' in word(address, 'srvr'), 'it serves', JVM_PATIENCE_S)
+            eventually(lambda: serves(address), 'it serves', JVM_PATIENCE_S)
             differences = play(address)
             check(not differences, differences)
 

@@ -57,6 +57,15 @@ def word(address, command):
     return exchange(address, command.encode() + b'\n').decode()
 
 
+def serves(address):
+    """A server that is starting may accept a connection and never answer it."""
+    with contextlib.suppress(ConnectionError, TimeoutError), connect(address) as connection:
+        connection.settimeout(5)
+        connection.sendall(b'srvr\n')
+        return b'Mode' in connection.makefile('rb').read()
+    return False
+
+
 @contextlib.contextmanager
 def session(hosts, timeout_s=PATIENCE_S):
     retry = KazooRetry(max_tries=-1, delay=0.05, backoff=1)

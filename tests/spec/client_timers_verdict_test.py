@@ -53,6 +53,16 @@ class Timers(Case):
         result = run(clients=[producer(), member(config=config)], duration='60s')
         self.assertNotIn('socket.connection', str(result['availability']))
 
+    def test_attempts_to_reach_a_broker_without_power_name_their_timeout(self):
+        found = trials(fault(10, 'power loss', 'leader(t-0)', 45), fault(10, 'reset', {'from': 'clients'}))
+        self.assertTrue(found['socket.connection.setup.timeout.max.ms']['effect'])
+
+    def test_a_request_timeout_below_the_fetch_wait_is_behind_a_long_backoff(self):
+        config = {'request.timeout.ms': 400, 'reconnect.backoff.ms': 5000}
+        result = run(clients=[producer(rate='20/m'), {'consumer': {'assign': 't', 'config': config}}],
+                     duration='80s')
+        self.wait(result, 'without_reads', 20, 60, 'timeout too short', 'request.timeout.ms')
+
     def test_a_backoff_without_its_maximum_is_lowered(self):
         trial = trials(fault(10, 'reset', {'from': 'clients'}),
                        **{'reconnect.backoff.ms': 20000})['reconnect.backoff.max.ms']

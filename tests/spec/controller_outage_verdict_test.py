@@ -109,13 +109,20 @@ class RenewedSession(Case):
                 wait = write_wait(silent, fault(16, 'crash', target, 60), cluster=cluster)
                 self.assertGreater(wait['total_s'], alone['total_s'] + 3)
                 self.assertIn(f'{by} has started its session anew', wait['causes'][0]['text'])
+                self.assertRegex(wait['setting'], 'session.timeout.ms$')
 
     def test_a_failover_before_that(self):
-        wait = write_wait(fault(2, 'crash', 'broker(1)', 1), fault(5, 'crash', 'controller', 5),
-                          fault(40, 'crash', 'broker(1)', 30), replicas=(2, 1, 3))
-        self.assertEqual([one['text'].endswith('anew') for one in wait['causes']][:1], [True])
         wait = write_wait(fault(5, 'crash', 'controller', 5), fault(20, 'crash', 'broker(1)', 30))
         self.assertNotIn('anew', str(wait))
+
+
+class IsolatedLeader(Case):
+    def test_its_session_decides_how_long_records_with_acks_1_stay_unreplicated(self):
+        clients = [producer(config={'acks': 1}), {'consumer': {'assign': 't'}}]
+        result = run('--explain', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=clients,
+                     faults=[fault(10, 'cut', {'from': 'broker(1)', 'to': 'servers'}, 20)], duration='60s')
+        self.assertIn(('broker.session.timeout.ms', True),
+                      [(one['setting'], one['effect']) for one in result['experiments']])
 
 
 class SmallIsr(Case):
