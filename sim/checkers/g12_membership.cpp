@@ -71,6 +71,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       }
     } else if (api == ApiKey::kHeartbeat) {
       check_sender<HeartbeatResponse>(e, &HeartbeatRequest::generation_id, findings);
+      if (answered_at_once && acknowledges(as<HeartbeatResponse>(*e.response)))
+        check_coordinates(e, findings);
     } else if (api == ApiKey::kSyncGroup) {
       check_sender<SyncGroupResponse>(e, &SyncGroupRequest::generation_id, findings);
     } else if (api == ApiKey::kOffsetCommit) {
@@ -155,6 +157,18 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
     MemberSteps steps;
   };
+
+  // A member that sends its heartbeats to the wrong broker must learn that, or it times out.
+  void check_coordinates(const Exchange& e, Findings& findings) const {
+    const std::string& id = e.asked<protocol::HeartbeatRequest>().group_id;
+    const replica::Partition* home = e.home(group::kOffsetsTopic, id);
+    if (home == nullptr || e.server.groups() == nullptr ||
+        e.server.groups()->shards().contains(home->index()))
+      return;
+    report(findings, e.at,
+           {fmt::format("a broker that does not coordinate group {} accepted a Heartbeat", id),
+            "NOT_COORDINATOR", "success"});
+  }
 
   // A member without its timer does harm only if it goes silent before its next heartbeat.
   void check_timer(const ServerStep& step, const std::string& group, TimerHandle timer,

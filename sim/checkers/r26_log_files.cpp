@@ -289,12 +289,30 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     for (const std::size_t at : chosen) {
       std::optional<Difference> wrong = compare(step, log, at);
       if (!wrong) wrong = compare_end(step, log, segments[at]);
+      if (!wrong) wrong = compare_aborted(step, log, segments[at]);
       if (!wrong) continue;
       return tell(kLogMatchesFiles, step, partition.ref, findings,
                   {fmt::format("segment {} of {} differs from what its broker knows of it",
                                segments[at].base.value(), name_of(partition.ref)),
                    std::move(wrong->expected), std::move(wrong->seen)});
     }
+  }
+
+  // A restart believes the file of a rolled segment.
+  static std::optional<Difference> compare_aborted(const ServerStep& step, const log::Log& log,
+                                                   const log::Segment& segment) {
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const auto inode =
+        files.find(log::file_path(log.identity().directory, segment.base, log::kAbortedSuffix));
+    if (&segment == &log.segments().active() || inode == world::FileSystem::kNone ||
+        !step.world.disk_idle(step.at.node))
+      return std::nullopt;
+    const Bytes stored = files.file(inode).read(0, files.file(inode).size());
+    const Bytes known = segment.aborted.encode();
+    if (std::ranges::equal(stored.view(), known.view())) return std::nullopt;
+    return Difference{
+        fmt::format("a .txnindex with its {} bytes of aborted transactions", known.size()),
+        fmt::format("another one of {} bytes", stored.size())};
   }
 
   static std::optional<Difference> compare_end(const ServerStep& step, const log::Log& log,

@@ -344,24 +344,21 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     const auto& asked = e.asked<protocol::AddPartitionsToTxnRequest>();
     const auto& told = protocol::as<protocol::AddPartitionsToTxnResponse>(*e.response);
     // A response for several transactions waits for the slowest, while the others may go on.
-    if (asked.transactions.size() != told.results_by_transaction.size()) return;
-    for (std::size_t i = 0; asked.transactions.size() > 1 && i < asked.transactions.size(); ++i) {
-      for (const auto& topic : told.results_by_transaction[i].topic_results) {
-        for (const auto& one : topic.results_by_partition)
-          check_refusal(e, asked.transactions[i].transactional_id,
-                        producer_in(asked.transactions[i]), one.partition_error_code, findings);
-      }
+    if (asked.transactions.size() != told.results_by_transaction.size() ||
+        (asked.transactions.size() > 1 && !e.is_immediate()))
+      return;
+    for (std::size_t i = 0; i < asked.transactions.size(); ++i) {
+      check_results(e, asked.transactions[i].transactional_id, producer_in(asked.transactions[i]),
+                    told.results_by_transaction[i].topic_results, findings);
     }
-    if (asked.transactions.size() > 1) return;
-    const bool batched = !asked.transactions.empty();
-    const std::string& name =
-        batched ? asked.transactions[0].transactional_id : asked.v3_and_below_transactional_id;
-    const txn::Producer producer =
-        batched ? producer_in(asked.transactions[0])
-                : txn::Producer{ProducerId(asked.v3_and_below_producer_id),
-                                ProducerEpoch(asked.v3_and_below_producer_epoch)};
-    for (const auto& topic : batched ? told.results_by_transaction[0].topic_results
-                                     : told.results_by_topic_v3_and_below) {
+    check_results(e, asked.v3_and_below_transactional_id,
+                  {ProducerId(asked.v3_and_below_producer_id),
+                   ProducerEpoch(asked.v3_and_below_producer_epoch)},
+                  told.results_by_topic_v3_and_below, findings);
+  }
+  void check_results(const Exchange& e, const std::string& name, const txn::Producer& producer,
+                     const auto& topics, Findings& findings) {
+    for (const auto& topic : topics) {
       for (const auto& one : topic.results_by_partition) {
         if (one.partition_error_code != protocol::ErrorCode::kNone)
           return check_refusal(e, name, producer, one.partition_error_code, findings);
@@ -383,6 +380,11 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
   }
   void check_added(const Exchange& e, const std::string& name, const txn::Producer& producer,
                    const TopicPartition& partition, Findings& findings) {
+    if (const replica::Partition* home = e.home(txn::kStateTopic, name);
+        home != nullptr && e.is_immediate() && !is_loaded(e, *home))
+      return wrong(e, name, findings,
+                   {"confirmed a partition before it had loaded its log",
+                    "an error that can be retried", "success for " + to_string(partition)});
     const Id* id = logged(e, name, findings);
     if (id == nullptr ||
         (id->last && id->last->state == txn::State::kOngoing && id->last->producer == producer &&

@@ -49,7 +49,7 @@ Batch usual_batch(const Subject& subject, const Knowledge& known, std::int64_t n
   }
   protocol::BatchBuilder builder(options);
   for (std::int32_t i = 0; i < kRecordsPerBatch; ++i) {
-    const std::string key = std::to_string(random.below(8));
+    const std::string key(random.below(8), 'k');  // one of them is empty
     const std::string value(random.below(100), 'v');
     protocol::NewRecord record{.timestamp = now_ms - random.between(0, 1500)};
     if (random.below(10) != 0) record.key = view_of(key);
