@@ -32,7 +32,8 @@ class Timers(Case):
         self.assertLess(trial['after_s'], trial['before_s'] / 2)
 
     def test_short_timeouts_are_no_cause_while_the_broker_is_silent(self):
-        for silent in (fault(5, 'power loss', 'leader(t-0)', 20), fault(5, 'pause', 'leader(t-0)', 20),
+        for silent in (fault(5, 'power loss', 'leader(t-0)', 20),
+                       fault(5, 'pause', 'leader(t-0)', 20),
                        fault(5, 'cut', {'from': 'clients'}, 20)):
             result = run(clients=[producer(config={**SETUP, 'request.timeout.ms': 200})],
                          faults=[silent], duration='60s')
@@ -54,12 +55,14 @@ class Timers(Case):
         self.assertNotIn('socket.connection', str(result['availability']))
 
     def test_attempts_to_reach_a_broker_without_power_name_their_timeout(self):
-        found = trials(fault(10, 'power loss', 'leader(t-0)', 45), fault(10, 'reset', {'from': 'clients'}))
+        found = trials(fault(10, 'power loss', 'leader(t-0)', 45),
+                       fault(10, 'reset', {'from': 'clients'}))
         self.assertTrue(found['socket.connection.setup.timeout.max.ms']['effect'])
 
     def test_a_request_timeout_below_the_fetch_wait_is_behind_a_long_backoff(self):
         config = {'request.timeout.ms': 400, 'reconnect.backoff.ms': 5000}
-        result = run(clients=[producer(rate='20/m'), {'consumer': {'assign': 't', 'config': config}}],
+        result = run(clients=[producer(rate='20/m'),
+                              {'consumer': {'assign': 't', 'config': config}}],
                      duration='80s')
         self.wait(result, 'without_reads', 20, 60, 'timeout too short', 'request.timeout.ms')
 
@@ -89,13 +92,15 @@ class Limits(Case):
 
     def test_records_that_a_late_first_rebalance_passes_are_in_doubt(self):
         for at, verdict in (1, 'inconclusive'), (10, 'pass'):
-            result = run(clients=[producer(), member(name='c', config={'auto.offset.reset': 'latest'})],
+            result = run(clients=[producer(),
+                                  member(name='c', config={'auto.offset.reset': 'latest'})],
                          faults=[fault(at, 'cut', {'from': 'client(c-1)'}, 25)], duration='60s',
                          expect={'at most': {'skipped': 0}})
             self.assertEqual(result['verdict'], verdict, result['reasons'])
 
     def test_members_that_extend_the_initial_delay_leave_no_doubt(self):
-        members = [member(start=f'{at}s', config={'auto.offset.reset': 'latest'}) for at in (5, 7, 9)]
+        members = [member(start=f'{at}s', config={'auto.offset.reset': 'latest'})
+                   for at in (5, 7, 9)]
         result = run(clients=[producer(), *members], faults=[fault(35, 'crash', 'leader(t-0)', 5)],
                      duration='60s', expect={'at most': {'skipped': 0}})
         self.assertEqual(result['verdict'], 'pass', result['reasons'])

@@ -119,8 +119,10 @@ class RenewedSession(Case):
 class IsolatedLeader(Case):
     def test_its_session_decides_how_long_records_with_acks_1_stay_unreplicated(self):
         clients = [producer(config={'acks': 1}), {'consumer': {'assign': 't'}}]
-        result = run('--explain', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=clients,
-                     faults=[fault(10, 'cut', {'from': 'broker(1)', 'to': 'servers'}, 20)], duration='60s')
+        result = run('--explain', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     clients=clients,
+                     faults=[fault(10, 'cut', {'from': 'broker(1)', 'to': 'servers'}, 20)],
+                     duration='60s')
         self.assertIn(('broker.session.timeout.ms', True),
                       [(one['setting'], one['effect']) for one in result['experiments']])
 

@@ -56,7 +56,8 @@ class AbsentMember(Case):
                 self.assertEqual('a new coordinator has started its session' in cause, said, cause)
 
     def test_that_is_no_cause_if_the_member_returns_within_its_first_session(self):
-        cause = main_cause(GROUP, fault(20, 'pause', 'client(c-1)', 12), fault(23, 'stop', 'broker(4)', 80))
+        cause = main_cause(GROUP, fault(20, 'pause', 'client(c-1)', 12),
+                           fault(23, 'stop', 'broker(4)', 80))
         self.assertEqual(cause, 'c-1 is paused, and no member has taken over')
 
     def test_a_successor_that_does_not_reach_the_coordinator(self):

@@ -208,7 +208,8 @@ class Drill(unittest.TestCase):
         scenario = {'name': 'own', 'cluster': {'config': config},
                     'topics': [topic('orders', [1, 2, 3], 2)],
                     'clients': [{'producer': {'topic': 'orders', 'rate': '20/s'}}]}
-        report = json.loads(self.drill(scenario, '--only', 'restart', '--no-advice', '--json').stdout)
+        report = json.loads(self.drill(scenario, '--only', 'restart', '--no-advice',
+                                       '--json').stdout)
         return next(one for one in report['failures'] if one['name'] == 'restart')
 
     def test_a_saved_failure_is_the_same_run(self):

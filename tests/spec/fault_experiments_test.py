@@ -44,7 +44,8 @@ class Waits(Case):
         self.assertEqual([len(one['waits']) for one in found.values()], [0, 0, 1])
 
     def test_a_fault_that_is_applied_only_without_the_other(self):
-        found = experiments(fault(10, 'crash', 'broker(1)', 20), fault(10.5, 'crash', 'broker(1)', 20))
+        found = experiments(fault(10, 'crash', 'broker(1)', 20),
+                            fault(10.5, 'crash', 'broker(1)', 20))
         self.assertEqual(found[0]['faults_new'], ['crash broker(1) at 10.5 s'])
         self.assertEqual([len(one['waits']) for one in found.values()], [0, 1])
 

@@ -60,25 +60,31 @@ class Nodes(unittest.TestCase):
                     + ''.join(f'  {k}={one[k]} sensitive=false synonyms={{DEFAULT_CONFIG:{k}=1}}\n'
                               for k in ('broker.rack', 'min.insync.replicas')) for one in configs))
         expected = self.imported(CLEAN, servers=files)
-        self.assertEqual([one['rack'] for one in expected['cluster']['per broker']], ['a', 'b', 'c'])
+        self.assertEqual([one['rack'] for one in expected['cluster']['per broker']],
+                         ['a', 'b', 'c'])
         for text in forms:
             self.assertEqual(self.imported(CLEAN, servers=[text]), expected, text)
 
     def test_the_configs_of_a_topic_are_not_taken_for_a_broker_s(self):
         text = 'All configs for topic a are:\n  min.insync.replicas=3 sensitive=false synonyms={}\n'
-        import_test.Import.refused(self, "1: these configs are not a broker's", CLEAN, servers=[text])
+        import_test.Import.refused(self, "1: these configs are not a broker's", CLEAN,
+                                   servers=[text])
 
     def test_what_chats_and_wikis_add_to_properties(self):
         expected = self.imported(CLEAN, clients=['acks=0\nlinger.ms=9\n'])
-        for text in ('```acks=0\nlinger.ms=9```', 'See:\n```properties\nacks=0\nlinger.ms=9```\nThanks',
-                     '{code:java}acks=0\nlinger.ms=9{code}', '{noformat}\nacks=0\nlinger.ms=9\n{noformat}',
+        for text in ('```acks=0\nlinger.ms=9```',
+                     'See:\n```properties\nacks=0\nlinger.ms=9```\nThanks',
+                     '{code:java}acks=0\nlinger.ms=9{code}',
+                     '{noformat}\nacks=0\nlinger.ms=9\n{noformat}',
                      '\u00a0 acks=0\n\u200blinger.ms\u00a0=\u00a09', '`acks=0`\n`linger.ms=9`',
                      'INFO ProducerConfig values: \n\n\tacks = 0\n\n\tlinger.ms = 9\n',
                      'acks=0\nINFO ProducerConfig values: \n\tlinger.ms = 9\n',
                      'acks=0\n# ```\n```linger.ms=9```\n# ```\n',
-                     'sasl.jaas.config=a \\\n b;\nacks=0\nx|ProducerConfig values:\n\tlinger.ms = 9',
+                     'sasl.jaas.config=a \\\n b;\nacks=0\n'
+                     'x|ProducerConfig values:\n\tlinger.ms = 9',
                      '\tgroup.id = null\n10:00:00,1 | INFO | ProducerConfig values: \n\tacks = 0\n'
-                     '\tlinger.ms = 9\n10:00:00,2 | INFO | AdminClientConfig values: \n\tretries = 1'):
+                     '\tlinger.ms = 9\n10:00:00,2 | INFO | AdminClientConfig values: \n'
+                     '\tretries = 1'):
             self.assertEqual(self.imported(CLEAN, clients=[text]), expected, text)
             self.assertNotIn('not named like a config', self.notes)
 
