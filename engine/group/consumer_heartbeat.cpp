@@ -199,8 +199,8 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   if (draft.interest) replaced.push_back(*draft.interest);
   const auto partitions = interests_.partitions(scene.image, replaced, interest);
   const std::int64_t hash = hash_of(partitions);
-  // Looked at once more when the epoch that follows from it is written.
-  topics_changed_ = topics_changed_ && hash != topics_hash_;
+  // Looked at once more when the epoch that follows from it is written, since that may fail.
+  topics_changed_ = topics_changed_ && (resubscribes || hash != topics_hash_);
   if (resubscribes || hash != topics_hash_) {
     const RebalanceReason reason = !resubscribes    ? RebalanceReason::kTopicsChanged
                                    : draft.interest ? RebalanceReason::kSubscriptionChanged
