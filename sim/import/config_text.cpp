@@ -203,7 +203,8 @@ LoggedConfigs logged_configs(std::string_view text, Notes& notes) {
     const bool sets = !taken[i] && before != lines[i] &&
                       (is_client_config(name) || scenario::is_of_servers(name));
     const bool kept = continues || (sets && !before.ends_with(' '));
-    if (sets && !kept)
+    // Any other name may be a part of a secret.
+    if (sets && !kept && scenario::owner_of(name))
       notes.add(Notes::Kind::kLeftOut, "logged configs that are not below their \"Config values:\"",
                 name);
     out.properties.append(kept ? lines[i] : "") += '\n';

@@ -126,7 +126,7 @@ def test_records_between_an_assignment_and_a_late_first_position(case):
             read(billing, 8)
         billing.close()
         verdict = limit(lab, 'skipped of group billing', 5 if reset == 'latest' else 0)
-        same('first assignment, and passed 5 records' in verdict['report'], reset == 'latest')
+        same('s late, and passed 5 records' in verdict['report'], reset == 'latest')
 
 
 @with_each('given up', 'retried after a backoff', 'retried alone')

@@ -92,6 +92,10 @@ class Nodes(unittest.TestCase):
         self.imported(CLEAN, clients=['linger.ms=9\n1) hush acks=0\n'])
         self.assertIn('configs with other text before them on their line: acks', self.notes)
         self.assertNotIn('hush', self.printed)
+        log = 'acks = 0\nssl.key.password hush = 3\nINFO ProducerConfig values:\n\tlinger.ms = 9\n'
+        self.imported(CLEAN, clients=[log])
+        self.assertIn('"Config values:": acks', self.notes)
+        self.assertNotIn('hush', self.printed)
 
     def test_a_consumer_keeps_the_rack_of_a_broker_and_no_other(self):
         def config(rack):

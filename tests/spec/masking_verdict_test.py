@@ -61,9 +61,12 @@ class FirstPosition(unittest.TestCase):
                      phases=[{'chaos': '30s'}], expect={'at most': {'skipped': 0}})
         self.assertTrue(result['as_expected'], result['reasons'])
 
-    def test_records_before_a_late_assignment_are_not(self):
+    def test_records_before_an_assignment_are_in_doubt_only_if_a_fault_delays_it(self):
         error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
-        self.assertTrue(self.late([{'at': '0s', 'for': '5s', 'error code': error}])['as_expected'])
+        for at, verdict in ('0s', 'inconclusive'), ('10s', 'pass'):
+            fault = {'at': at, 'for': '5s', 'error code': error, 'optional': True}
+            self.assertEqual(self.late([fault, {'at': '15s', 'crash': 'controller'}])['verdict'],
+                             verdict)
 
 
 class Pipelines(unittest.TestCase):
