@@ -65,7 +65,7 @@ class FirstPosition(unittest.TestCase):
         error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
         for at, verdict in ('0s', 'inconclusive'), ('10s', 'pass'):
             fault = {'at': at, 'for': '5s', 'error code': error, 'optional': True}
-            self.assertEqual(self.late([fault, {'at': '15s', 'crash': 'controller'}])['verdict'],
+            self.assertEqual(self.late([fault, {'at': '12s', 'crash': 'controller'}])['verdict'],
                              verdict)
 
 
