@@ -13,6 +13,7 @@
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/topic_lists.hpp"
+#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
