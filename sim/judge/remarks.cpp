@@ -19,6 +19,7 @@
 #include "sim/observers/corrupt_batch.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/check.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/notices.hpp"
 
 namespace logarium::run {
