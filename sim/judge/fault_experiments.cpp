@@ -88,7 +88,7 @@ std::set<std::string_view> violated_in(const Outcome& outcome) {
 }
 
 bool hits_alike(const AppliedFault& a, const AppliedFault& b) {
-  return std::ranges::equal(a.strikes, b.strikes, [](const auto& one, const auto& other) {
+  return std::ranges::equal(a.firings, b.firings, [](const auto& one, const auto& other) {
     return one.nodes == other.nodes && one.at - other.at <= kWaitNoise &&
            other.at - one.at <= kWaitNoise;
   });
@@ -116,10 +116,10 @@ std::map<std::size_t, AppliedFault> applied_faults_of(const Run& run) {
   for (const scenario::Realised& one : run.driver().realised()) {
     const scenario::Fault& fault = run.plan().model.faults[one.fault];
     AppliedFault& applied = out[fault.origin];
-    applied.strikes.push_back({one.at, {one.nodes, one.from, one.to}});
-    applied.name = applied.strikes.size() == 1
+    applied.firings.push_back({one.at, {one.nodes, one.from, one.to}});
+    applied.name = applied.firings.size() == 1
                        ? fmt::format("{} at {} s", name_of(fault), in_seconds(one.at, 1))
-                       : fmt::format("{} ({} times)", name_of(fault), applied.strikes.size());
+                       : fmt::format("{} ({} times)", name_of(fault), applied.firings.size());
   }
   return out;
 }

@@ -100,12 +100,12 @@ struct Experiment {
 
 // A fault of the scenario, with each time that it was applied.
 struct AppliedFault {
-  struct Strike {
+  struct Firing {
     Duration at;                                         // since ready
     std::array<std::vector<world::NodeIndex>, 3> nodes;  // its target, from and to
   };
   std::string name;
-  std::vector<Strike> strikes;
+  std::vector<Firing> firings;
 };
 
 // What differs in the same run without one fault.
