@@ -97,8 +97,11 @@ class Recovery final : public CheckerOf<Recovery> {
     const auto inode = files.find(path);
     if (segment.size == 0 || inode == world::FileSystem::kNone) return;
     const bool whole = log.synced_end() >= log.segments().upper_bound(at, log.pending_end());
-    const std::int64_t unsynced = whole ? files.file(inode).unsynced_bytes() : 0;
-    if (unsynced == 0 && !files.is_new_name(path)) return;
+    // A slow disk may still hold bytes that the log has truncated.
+    const world::File& file = files.file(inode);
+    const std::int64_t excess = std::max<std::int64_t>(file.size() - segment.size, 0);
+    const std::int64_t unsynced = whole ? file.unsynced_bytes() - excess : 0;
+    if (unsynced <= 0 && !files.is_new_name(path)) return;
     tell(
         kRecovery, step, ref, findings,
         {fmt::format("{} takes records of {} for synced that a power loss would remove",
