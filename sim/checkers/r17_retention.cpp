@@ -72,7 +72,8 @@ class Retention final : public CheckerOf<Retention> {
       later_bytes[deleted.partition] += size_of(world, at.node, deleted);
     for (const note::SegmentDeleted& deleted : deleted_) {
       later_bytes[deleted.partition] -= size_of(world, at.node, deleted);
-      const std::string kept = why_kept(world, at, deleted, later_bytes[deleted.partition]);
+      const std::string kept =
+          why_kept(state, world, at, deleted, later_bytes[deleted.partition], findings);
       if (kept.empty()) continue;
       report(findings, at,
              {fmt::format("retention deleted records of {} that the topic's configs retain",
@@ -132,9 +133,10 @@ class Retention final : public CheckerOf<Retention> {
     return inode == world::FileSystem::kNone ? 0 : files.file(inode).size();
   }
   // What should have kept the segment; empty when it may go.
-  [[nodiscard]] std::string why_kept(const world::World& world, const ClusterState::At& at,
-                                     const note::SegmentDeleted& deleted,
-                                     std::int64_t later_bytes) const {
+  [[nodiscard]] std::string why_kept(const ClusterState& state, const world::World& world,
+                                     const ClusterState::At& at,
+                                     const note::SegmentDeleted& deleted, std::int64_t later_bytes,
+                                     Findings& findings) const {
     const log::Log* log = log_of(world, at.node, deleted.partition);
     if (log == nullptr) return {};  // the process or the replica ended in this event
     const metadata::Topic* topic = topic_at(world, at.node, deleted.partition.topic);
@@ -152,7 +154,20 @@ class Retention final : public CheckerOf<Retention> {
     const std::int64_t age_ms =
         at.clocks.wall.unix_ms() - newest_ms(world.files(at.node), *log, deleted);
     const std::int64_t early_ms = early_.first == at.event ? early_.second.whole_ms() + 1 : 0;
-    if (config.retention_ms >= 0 && age_ms + early_ms > config.retention_ms) return {};
+    const auto expired = [&](std::int64_t ms) {
+      return config.retention_ms >= 0 && ms + early_ms > config.retention_ms;
+    };
+    if (expired(age_ms)) return {};
+    // As in Kafka, a loaded segment takes its age from its time index, which has no checksum.
+    const NodeState& node = state.node(at.node);
+    const std::string index =
+        log::file_path(log->identity().directory, deleted.base, log::kTimeIndexSuffix);
+    if (node.rotten && std::ranges::count(node.rot, index, &world::Disk::Rot::path) > 0 &&
+        expired(at.clocks.wall.unix_ms() - deleted.largest_timestamp.unix_ms()) &&
+        findings.excuse(kRetention, Excuse::kBitRot,
+                        {at.event, deleted.partition, deleted.base, name_of(node.id)})) {
+      return {};
+    }
     return fmt::format(
         "retention.ms={} and retention.bytes={} keep records that are {} ms old when {} bytes "
         "follow",
