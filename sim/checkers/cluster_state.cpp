@@ -46,23 +46,13 @@ struct ClusterState::Folder {
       }
     }
     cut(replica.entries, n.log_end);
-    if (!replica.returned.empty()) bring_back(self.partition(n.partition), replica, n.log_start);
+    self.partition(n.partition).bring_back(replica, n.log_start);
     drop_below(replica.entries, replica.first_chain, n.log_start);
     replica.log_start = n.log_start;
     replica.log_end = n.log_end;
     replica.synced_end = std::min(replica.synced_end, n.log_end);
     replica.high_watermark = n.high_watermark;
     replica.told_chain = n.chain;
-  }
-  // That files were removed or renamed may be lost with the power: their records are there again.
-  static void bring_back(const PartitionState& partition, ReplicaState& replica, Offset start) {
-    const LogEntries returned = std::exchange(replica.returned, {});
-    if (returned.back().next <= start) return;
-    const LogEntries known = std::exchange(replica.entries, {});
-    for (const LogEntry& entry : returned) {
-      if (entry.next > start) partition.append_history(replica, entry, start);
-    }
-    for (const LogEntry& entry : known) partition.append_history(replica, entry, start);
   }
   // A write that was under way when the process ended may be on the disk although nobody was told.
   void operator()(const note::BatchRecovered& n) const {
@@ -78,13 +68,13 @@ struct ClusterState::Folder {
       if (!replica.returned.empty() && n.base <= replica.returned.back().base) {
         replica.returned.clear();
       }
+      const std::size_t i = entry_at(partition.ghost, n.base);
+      if (i < partition.ghost.size() && !partition.reads_as(found, partition.ghost[i]))
+        misread(n.partition, {{}, replica.id, n.base, n.next});
       return replica.returned.push_back(found);
     }
     if (known < replica.entries.size() && replica.entries[known].base <= n.base) {
-      const LogEntry& entry = replica.entries[known];
-      const bool compacted = n.next <= partition.compacted_below && entry.next == n.next;
-      if (compacted && entry.leader_epoch == n.leader_epoch) return;
-      if (entry.content == n.content && entry.leader_epoch == n.leader_epoch) return;
+      if (partition.reads_as(found, replica.entries[known])) return;
       misread(n.partition, {{}, replica.id, n.base, n.next});
       cut(replica.entries, n.base);
     } else if (!replica.entries.empty() && n.base > replica.entries.back().next) {

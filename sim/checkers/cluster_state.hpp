@@ -302,6 +302,10 @@ struct PartitionState : cluster::Partition {
   // says the same is R18's business. Then the replica counts as holding that. `start` is where its
   // first entry is to begin.
   void append_history(ReplicaState& replica, const LogEntry& left, Offset start) const;
+  // Puts `returned` before the replica's entries, from `start` on: a restart may undo a removal.
+  void bring_back(ReplicaState& replica, Offset start) const;
+  // Whether a recovered batch is the written one, or what compaction has left of it.
+  [[nodiscard]] bool reads_as(const LogEntry& found, const LogEntry& written) const;
   // A set of replicas by their places in the assignment of that partition epoch, by their places in
   // today's; who left the assignment is left out. Empty when no note told of that epoch: what the
   // places mean is not known then. That is so for an epoch that is newer than what was told, and

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/hash.hpp"
 #include "engine/base/note_values.hpp"
@@ -207,6 +208,23 @@ void PartitionState::append_history(ReplicaState& replica, const LogEntry& left,
   // Lost records may return, with a replica that has kept them or whose truncation was not durable.
   const auto returns = [&](const GhostCut& cut) { return copy_from(cut.lost); };
   if (!copy_from(ghost) && std::ranges::none_of(cuts, returns)) append(replica, left);
+}
+
+void PartitionState::bring_back(ReplicaState& replica, Offset start) const {
+  if (replica.returned.empty()) return;
+  const LogEntries returned = std::exchange(replica.returned, {});
+  if (returned.back().next <= start) return;
+  const LogEntries known = std::exchange(replica.entries, {});
+  for (const LogEntry& entry : returned) {
+    if (entry.next > start) append_history(replica, entry, start);
+  }
+  for (const LogEntry& entry : known) append_history(replica, entry, start);
+}
+
+bool PartitionState::reads_as(const LogEntry& found, const LogEntry& written) const {
+  const bool compacted = found.next <= compacted_below && found.next == written.next;
+  return found.leader_epoch == written.leader_epoch &&
+         (compacted || found.content == written.content);
 }
 
 bool PartitionState::rewritten(Offset offset) const {
