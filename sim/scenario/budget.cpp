@@ -113,6 +113,12 @@ bool Budget::loading(world::NodeIndex node, const Roster& roster) const {
   return id && brokers_.contains(*id) && brokers_.at(*id).loading;
 }
 
+bool Budget::rotten(world::NodeIndex node, const Roster& roster) const {
+  const auto id = id_of(node, roster);
+  return std::ranges::any_of(
+      copies_, [&id](const auto& copy) { return copy.first.second == id && copy.second.rotten; });
+}
+
 bool Budget::limits(const Descriptor& kind) {
   return kind.loses_state() || kind.harm == Harm::kUncleanStop || kind.harm == Harm::kFailingDisk;
 }

@@ -58,6 +58,8 @@ class Budget {
   // Whether the broker may still be loading its logs (KAFKA-13773), or not know its new epoch. Then
   // a graceful stop is unclean.
   [[nodiscard]] bool loading(world::NodeIndex node, const Roster& roster) const;
+  // Whether bits have flipped on the broker's disk since its last wipe.
+  [[nodiscard]] bool rotten(world::NodeIndex node, const Roster& roster) const;
   // Whether the action is limited at all.
   [[nodiscard]] static bool limits(const Descriptor& kind);
   // The action has struck the node.

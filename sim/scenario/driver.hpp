@@ -237,6 +237,9 @@ class Driver final : public world::Observer {
   // driver_faults.cpp
   void fire(world::World& world, std::size_t index);
   void keep_budget(std::size_t index, Hit& hit);
+  // Fires the wipe that follows bit rot again later, if the budget refuses it and chaos goes on.
+  bool postpone_repair(const world::World& world, std::size_t index,
+                       const std::vector<world::NodeIndex>& aimed);
   // Applies a fault of messages that has waited for a real client.
   void apply_late(world::World& world, Running& running);
   [[nodiscard]] world::Tally tally_of(const world::World& world, const Running& running) const;

@@ -135,6 +135,22 @@ void Driver::keep_budget(std::size_t index, Hit& hit) {
   hit.nodes = std::move(kept);
 }
 
+// Without its wipe a corrupt replica stays in the ISR, and may lead after chaos has ended.
+bool Driver::postpone_repair(const world::World& world, std::size_t index,
+                             const std::vector<NodeIndex>& aimed) {
+  static constexpr Duration kPause = milliseconds(250);
+  const Fault& fault = plan_->model.faults[index];
+  const bool repairs =
+      !fault.after.empty() && !fault.every &&
+      fault.action.descriptor().harm == Descriptor::Harm::kAllData &&
+      std::ranges::any_of(aimed, [this](NodeIndex node) { return budget_.rotten(node, *roster_); });
+  const Instant next = world.now() + kPause;
+  if (!repairs || openness_ != Openness::kClosed || next >= *ready_at_ + plan_->chaos) return false;
+  --outcomes_[index].fired;
+  plan_for(next, Fire{index});
+  return true;
+}
+
 void Driver::fire(world::World& world, std::size_t index) {
   FaultOutcome& outcome = outcomes_[index];
   if (outcome.withdrawn) return;
@@ -163,6 +179,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   const std::vector<NodeIndex> aimed = hit.nodes;
   if (!fault.site_outage) keep_budget(index, hit);
   const std::vector<NodeIndex> allowed = hit.nodes;
+  if (allowed.empty() && postpone_repair(world, index, aimed)) return;
   if ((named && hit.nodes.empty()) || !budget_.allows_replicas_of(fault.action, watch_)) {
     ++outcome.over_budget;
     outcome.why_not.insert(Idle::kOverBudget);
