@@ -57,6 +57,48 @@ class CorruptBatches(Case):
         self.assertRegex(text, words)
 
 
+class UncheckedBits(Case):
+    """Bits that no checksum covers. The seeds decide which bit flips."""
+
+    def results(self, suffix, at, clients, *faults, config=None, **more):
+        rot = {'target': 'broker(3)', 'path': f'logs/t-0/00000000000000000000.{suffix}'}
+        results = [run(topics=[{'name': 't', 'assignment': [[1, 2, 3]], 'config': config or {}}],
+                       clients=clients, faults=[{'at': at, 'bit rot': rot}, *faults], seed=seed,
+                       duration='50s', **more) for seed in range(1, 41)]
+        for result in results:
+            self.assertEqual(result['verdict'], 'pass', (result['seed'], result['violations']))
+        return {(one['id'], one['excuse']) for result in results for one in result['excuses']}
+
+    def test_a_time_index_makes_retention_delete_a_segment_early(self):
+        often = {'log.flush.offset.checkpoint.interval.ms': 1000, 'log.initial.task.delay.ms': 1000,
+                 'log.retention.check.interval.ms': 1000}
+        self.assertIn(('R17', 'bit-rot'), self.results(
+            'timeindex', '9s', [producer(rate='5/s')],
+            {'at': '10s', 'for': '1s', 'crash': 'broker(3)'},
+            config={'retention.ms': 60000, 'segment.ms': 3000}, cluster={'config': often}))
+
+    def test_a_corrupt_header_below_the_log_start_returns_with_a_restart(self):
+        clients = [producer(name='first', records=1, **{'value size': '8B'}),
+                   producer(rate='5/s', start='2s')]
+        self.assertIn(('R7', 'corrupt-header'), self.results(
+            'log', '1s', clients, {'at': '3s', 'delete records': 't-0'},
+            {'at': '4s', 'for': '1s', 'crash': 'broker(3)'}, {**WIPE, 'at': '20s'}))
+
+
+class Repair(Case):
+    def test_the_wipe_after_bit_rot_waits_until_the_budget_allows_it(self):
+        case = rotten(3, {'at': '4s', 'for': '3s', 'crash': 'broker(4)'},
+                      {'at': '5s', 'reassign': {'partition': 'u-0', 'replicas': [1, 3, 4]}},
+                      {'after': 'rot', 'delay': '3s', 'for': '1s', 'wipe': 'rot.target'},
+                      budget='keep', strict=True, cluster={'brokers': 4})
+        case['faults'][0]['label'] = 'rot'
+        case['topics'].append({**case['topics'][0], 'name': 'u', 'assignment': [[1, 2, 4]]})
+        result = run(**case)
+        self.assertEqual(result['verdict'], 'pass', result['reasons'])
+        wipe = next(one for one in result['timeline'] if one['what'].startswith('wipe'))
+        self.assertGreater(wipe['time_s'] - result['ready_s'], 7)
+
+
 class InnerDifferences(Case):
     def test_a_leader_that_differs_in_old_records_does_not_lack_all_later_ones(self):
         case = json.loads((SCENARIOS / 'loss/epoch-lost-to-compaction.json').read_text())
