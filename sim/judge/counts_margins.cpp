@@ -40,8 +40,9 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   }
   for (const auto& [topic, wait] : evidence_.doubtful_waits) {
     if (!has_topic(name, topic) || !touches(name, topic)) continue;
-    for (std::size_t i = run_.history().destinations_of(topic).size(); i > 0; --i)
-      in_vain.add(wait);
+    // A topic that never existed counts as one partition.
+    const std::size_t partitions = run_.history().destinations_of(topic).size();
+    for (std::size_t i = std::max<std::size_t>(partitions, 1); i > 0; --i) in_vain.add(wait);
   }
   Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
   const bool of_one_producer = !name.client.empty() || name.count->name == "seconds without acks";

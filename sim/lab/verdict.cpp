@@ -164,6 +164,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
   lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);
+  lab.feed().unsent().add_doubts_to(evidence);
   add_duplicates(fates, judging, evidence);
   fates.add_doubtful_retries_to(evidence);
   add_offset_conflicts(lab.run(), lab.ledger(), evidence);

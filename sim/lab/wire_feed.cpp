@@ -10,8 +10,6 @@ namespace {
 
 using BlockerKind = client::Blocker::Kind;
 
-// A client that has not written to a partition for so long is taken to have no work for it.
-constexpr Duration kStillWriting = seconds(5);
 // Records that were made within a shorter time are one burst, and no stream.
 constexpr std::int64_t kStreamMs = 300;
 
@@ -39,7 +37,6 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   }
   if (peer.lines.empty()) {
     peer.started = now;
-    peer.topics.clear();
     timestamps_.connected(client.node);
   }
   peer.lines.emplace(line, Line{broker});
@@ -49,11 +46,13 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
 void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
   const Client& client = *clients_.at(line);
   const NodeIndex broker = peers_[client.node].lines.at(line).broker;
-  hear_interest(client.node, request);
+  unsent_.requested(client, request);
   reads_.requested(line, client, broker, request);
   commits_.requested(line, client.node, broker, request);
-  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i)
+  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
     timestamps_.sent(ledger_.attempts()[i], commits_.transaction_began(line));
+    unsent_.sent(ledger_.attempts()[i]);
+  }
   if (!world::has_response(request)) return end_attempts(entry);
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
@@ -80,6 +79,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
   const Instant due = own.asked.front().due;
   own.asked.pop_front();
   hear_denials(client.node, response);
+  unsent_.answered(client, response);
   reads_.answered(line, client, request, response);
   commits_.answered(line, client.node, request, response);
   timestamps_.answered(client.node, response,
@@ -302,6 +302,7 @@ void WireFeed::look(history::History& history) {
   look_at_servers(history);
   for (auto& [client, peer] : peers_) {
     for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
+    if (!peer.lines.empty()) unsent_.look(client, peer.started, unreachable);
     for (const auto& [id, line] : peer.lines) {
       for (const Asked& asked : line.asked) {
         for (std::size_t i = 0; i < asked.entry.count; ++i) {

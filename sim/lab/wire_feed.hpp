@@ -16,6 +16,7 @@
 #include "sim/lab/wire_commits.hpp"
 #include "sim/lab/wire_reads.hpp"
 #include "sim/lab/wire_timestamps.hpp"
+#include "sim/lab/wire_unsent.hpp"
 
 namespace logarium::lab {
 
@@ -33,6 +34,7 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] const WireReads& reads() const { return reads_; }
   [[nodiscard]] const WireCommits& commits() const { return commits_; }
   [[nodiscard]] const WireTimestamps& timestamps() const { return timestamps_; }
+  [[nodiscard]] const UnsentWrites& unsent() const { return unsent_; }
   void add_doubtful_waits_to(run::Evidence& evidence) const;
   [[nodiscard]] bool was_answered(NodeIndex client) const {
     return peers_.contains(client) && peers_.at(client).answered;
@@ -97,7 +99,6 @@ class WireFeed final : public run::RealClients {
   struct Peer {
     std::map<Ledger::Line, Line> lines;  // that are open
     Instant started;                     // since when it has had one
-    std::set<std::string> topics;        // whose metadata it has asked for since then
     std::optional<Instant> answered;     // last
     std::map<PartitionRef, Writing> writing;
     std::map<PartitionRef, Written> written;
@@ -110,7 +111,6 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   void follow_line(const Attempt& attempt, history::WriterId writer, Instant since);
   void process_ended(NodeIndex client);
-  void hear_interest(NodeIndex client, const Message& request);
   void hear_denials(NodeIndex client, const Message& response);
   void add_setback(const Work& work, Instant started);
   void follow_processes(const Attempt& attempt, const Writing& writing);
@@ -134,6 +134,7 @@ class WireFeed final : public run::RealClients {
   WireTimestamps timestamps_{run_};
   WireReads reads_{run_, ledger_, timestamps_};
   WireCommits commits_{run_, timestamps_};
+  UnsentWrites unsent_{run_};
   std::map<NodeIndex, Peer> peers_;
   // Times in doubt that are over: without a connection, and for what timestamps leave open.
   std::map<Work, std::vector<history::Period>> unconnected_;

@@ -170,6 +170,10 @@ void WireReads::subscribe(const std::string& group) {
   for (const auto& [who, members] : all) topics.insert(who.first.begin(), who.first.end());
   doubts_.unread().subscribed(reader, all);
   history().subscribed(reader, topics, run_.world().now());
+  for (const PartitionRef ref : std::exchange(taken_over_[reader], {})) {
+    if (topics.contains(history().partitions().at(ref).topic))
+      history().assigned(reader, ref, run_.world().now());
+  }
   doubts_.subscribed(reader, topics);
 }
 

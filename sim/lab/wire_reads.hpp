@@ -180,6 +180,8 @@ class WireReads {
   [[nodiscard]] std::optional<Offset> start_of_group(history::ReaderId reader, PartitionRef ref);
   void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
   void cover_predecessors(history::ReaderId reader, PartitionRef ref, Offset from, Offset to);
+  void take_over(const Commit& commit, history::ReaderId reader);
+  void add_uncommitted_starts();
   void begin_without_fetch(history::ReaderId reader, PartitionRef ref, Offset commit);
   void store(const Commit& commit);
   // Whether a real consumer had the reader's position, and its connection is closed.
@@ -217,6 +219,8 @@ class WireReads {
   std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
   std::map<NodeIndex, std::map<PartitionRef, std::set<Offset>>> listed_;  // by ListOffsets
   std::map<std::pair<std::string, Uuid>, Instant> first_commits_;         // by group and topic
+  // By group: what consumers with assign() have read for it since it last had a member.
+  std::map<history::ReaderId, std::set<PartitionRef>> taken_over_;
   std::set<std::string> ambiguous_;
   Refused refused_;
   std::map<NodeIndex, std::map<std::string, Instant>> sought_groups_;  // first, by FindCoordinator

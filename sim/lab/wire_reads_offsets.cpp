@@ -183,6 +183,39 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
     history().owed(reader, ref, {from, offset, start->second});
 }
 
+// A consumer that works for its group and found no valid offset has passed records, whether it
+// commits for their partition or not.
+void WireReads::add_uncommitted_starts() {
+  std::set<std::tuple<Offset, history::ReaderId, PartitionRef>> starts;
+  for (const auto& [key, why] : starts_) {
+    const auto& [id, ref] = key;
+    const history::Reader& reader = history().readers()[id];
+    const history::Reading& reading = *history().reading(id, ref);
+    const bool reset = why != history::Skip::kSeek && why != history::Skip::kCommittedEarly;
+    if (reset && !reader.joins && reader.reads_for_group(history().partitions().at(ref).topic) &&
+        (!reading.committed || reading.last_commit < reading.last_position))
+      starts.emplace(reading.last_position, id, ref);
+  }
+  for (const auto& [position, id, ref] : starts) continue_group(id, ref, position);
+}
+
+// Records wait for the group's former members only until a consumer with assign() has started.
+void WireReads::take_over(const Commit& commit, history::ReaderId reader) {
+  const history::ReaderId members = reader_of_group(commit.group);
+  const history::Reading *theirs = history().reading(members, commit.partition),
+                         *own = history().reading(reader, commit.partition);
+  if (reader == members || theirs == nullptr || !theirs->wanted || own == nullptr ||
+      own->wanted_at == kNever || has_real_member(commit.group))
+    return;
+  const auto connected =
+      connected_since_.find(NodeIndex(history().readers()[reader].clients.front()));
+  history().unassigned(members, commit.partition,
+                       connected == connected_since_.end()
+                           ? own->wanted_at
+                           : std::max(own->wanted_at, connected->second));
+  taken_over_[members].insert(commit.partition);
+}
+
 // A group commits for a partition that it has never fetched. It began at the end of the log when it
 // subscribed, or at a later offset that a member has listed.
 void WireReads::begin_without_fetch(history::ReaderId id, PartitionRef ref, Offset commit) {
@@ -205,6 +238,7 @@ void WireReads::store(const Commit& commit) {
   const Offset offset = std::min({asked, end, history().partitions().at(ref).end});
   begin_without_fetch(reader, ref, offset);
   continue_group(reader, ref, offset);
+  if (!maybe_tool || alone_.contains(client)) take_over(commit, reader);
   auto& unconfirmed = unconfirmed_[{group, ref}];
   unconfirmed.erase(unconfirmed.begin(), unconfirmed.upper_bound(asked));
   beyond_end_.erase({group, ref});
@@ -287,6 +321,7 @@ WireReads WireReads::with_stored_offsets(history::History& history) const {
       history.give_up_lost_position(id, ref, stored ? stored->committed() : std::nullopt);
     }
   }
+  copy.add_uncommitted_starts();
   return copy;
 }
 

@@ -69,15 +69,6 @@ void WireFeed::follow_processes(const Attempt& attempt, const Writing& writing) 
   for (const Work& loop : loops_of(work)) loops_.end(loop, now);
 }
 
-void WireFeed::hear_interest(NodeIndex client, const Message& request) {
-  if (!protocol::is<protocol::MetadataRequest>(request)) return;
-  const auto& topics = protocol::as<protocol::MetadataRequest>(request).topics;
-  if (!topics) return;
-  for (const auto& topic : *topics) {
-    if (topic.name) peers_.at(client).topics.insert(*topic.name);
-  }
-}
-
 // A process that cannot reach the leader sends nothing. It is taken for a producer if it asked for
 // the topic. So is one that has a producer's id or got no response at all, unless it ended at once.
 void WireFeed::process_ended(NodeIndex client) {
@@ -96,7 +87,7 @@ void WireFeed::process_ended(NodeIndex client) {
     const bool follows = loops_.is_open({last.writer, ref}, peer.started) ||
                          (known && peer.started - last.ended <= history::kLoopGap);
     const bool greeted = peer.answered && *peer.answered >= peer.started;
-    const bool produces = peer.topics.contains(partition.topic) ||
+    const bool produces = unsent_.asked_for(client, partition.topic, peer.started) ||
                           ((known || !greeted) && now - peer.started > kLate);
     const bool active = wrote ? is_still_writing(peer, ref) : follows && produces;
     if (!partition.deleted && ((wrote && last.unacked) || (active && cannot_connect(client, ref))))

@@ -225,6 +225,8 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (members.kept_out) return *members.kept_out;
   if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
+  if (real_ != nullptr && group->state == note::GroupState::kDead && members.working.empty())
+    return {members.joining ? Why::kRebalance : Why::kNotRunning};
   const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
   const GroupSettings settings(own_config(scene_, reader.group), broker);
   if (auto cause = delayed_assignment(scene_, *group, settings)) return *cause;

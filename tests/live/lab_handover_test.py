@@ -4,6 +4,7 @@ import collections
 import json
 import sys
 import tempfile
+import time
 
 import labs
 from lab_history_test import config, confluent_kafka, fetches_from, member, place, read
@@ -274,6 +275,62 @@ def test_pattern_skips_the_first_records_of_a_new_topic():
         eventually(lambda: consumer.poll(0.1) or lab.judge()['counts']['skipped'], 'a skip')
         expect(lab, {'no committed offset and auto.offset.reset=latest': 7})
         consumer.close()
+
+
+def log_start(lab, partition):
+    monitor = confluent_kafka.Consumer(config(lab, 'monitor', group_id='monitor'))
+    offsets = monitor.get_watermark_offsets(confluent_kafka.TopicPartition('orders', partition))
+    monitor.close()
+    return offsets[0]
+
+
+@with_each(('first', False), ('second', False), ('first', True))
+def test_restart_at_latest_skips_records_of_a_partition_that_is_never_committed(case):
+    successor, deleted = case
+    with Lab('--topic', 'orders:2') as lab:
+        for name, reset in ('first', 'earliest'), (successor, 'latest'):
+            consumer = confluent_kafka.Consumer(config(
+                lab, name, group_id='billing', enable_auto_commit=False, auto_offset_reset=reset))
+            consumer.assign([confluent_kafka.TopicPartition('orders', one) for one in (0, 1)])
+            fetches_from(consumer, 2)
+            place(lab, [0], partitions=2)
+            read(consumer, 1)
+            consumer.commit(asynchronous=False)
+            consumer.close()
+            if reset == 'earliest':
+                place(lab, [1, 3, 5], partitions=2)
+            if reset == 'earliest' and deleted:
+                lab.fault({'delete records': 'orders-1'})
+                eventually(lambda: log_start(lab, 1) == 3, 'the deletion')
+        same(lab.judge()['counts']['skipped'], 3)
+
+
+@with_each(False, True)
+def test_records_wait_for_former_members_only_until_a_successor_assigns_them(deleted):
+    with Lab() as lab:
+        place(lab, range(3))
+        turn(lab, 'first', JOINS, 3)
+        if deleted:
+            tool(lab, 'groups delete billing')
+        successor = confluent_kafka.Consumer(config(
+            lab, 'second', group_id='billing', enable_auto_commit=False))
+        successor.assign([confluent_kafka.TopicPartition('orders', 0, 3)])
+        fetches_from(successor, 1)
+        began = time.monotonic()
+        while time.monotonic() - began < 6:
+            place(lab, [0])
+            read(successor, 1)
+            successor.commit(asynchronous=False)
+        limits = {'longest unread': '4s', 'seconds without reads': 4}
+        has(lab.judge(expect={'at most': limits}), as_expected=True)
+        successor.close()
+        # A new member is waited for again.
+        idle = member(lab, 'third')
+        fetches_from(idle, 1)
+        idle.close()
+        place(lab, [0])
+        time.sleep(4.5)
+        has(lab.judge(expect={'at most': limits}), verdict='pass', as_expected=False)
 
 
 if __name__ == '__main__':

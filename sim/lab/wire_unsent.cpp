@@ -1,0 +1,162 @@
+#include "sim/lab/wire_unsent.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
+#include "engine/protocol/messages/metadata.hpp"
+#include "sim/lab/wire_timestamps.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using history::Period;
+
+// Whether it has sent no request of a consumer or an admin client.
+bool only_produces(const Client& client) {
+  using enum protocol::ApiKey;
+  constexpr protocol::ApiKey kOwn[] = {
+      kApiVersions,     kSaslHandshake,   kSaslAuthenticate,
+      kMetadata,        kPushTelemetry,   kGetTelemetrySubscriptions,
+      kInitProducerId,  kProduce,         kAddPartitionsToTxn,
+      kAddOffsetsToTxn, kTxnOffsetCommit, kEndTxn};
+  return std::ranges::all_of(client.last, [&](const auto& one) {
+    const auto api = static_cast<protocol::ApiKey>(one.first.second);
+    return std::ranges::count(kOwn, api) > 0 ||
+           (api == kFindCoordinator && !client.transactional_ids.empty());
+  });
+}
+
+// The waits of a writer, or of all, in a topic and its predecessors.
+std::vector<Period> counted(const history::History& history, const std::string& topic,
+                            std::optional<history::WriterId> writer, Instant now) {
+  std::vector<Period> out;
+  for (const PartitionRef newest : history.destinations_of(topic)) {
+    for (std::optional ref = newest; ref; ref = history.partitions().at(*ref).predecessor) {
+      for (const auto& [id, waiter] : history.partitions().at(*ref).waiters) {
+        if (writer.value_or(id) != id) continue;
+        for (const Period& one : waiter.periods(now)) out.push_back(one);
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+void UnsentWrites::requested(const Client& client, const Message& request) {
+  if (!protocol::is<protocol::MetadataRequest>(request)) return;
+  const auto& topics = protocol::as<protocol::MetadataRequest>(request).topics;
+  if (!topics) return;
+  for (const auto& topic : *topics) {
+    if (!topic.name) continue;
+    Interest& interest = interests_[client.node][*topic.name];
+    interest.client = &client;
+    interest.asked = run_.world().now();
+  }
+}
+
+void UnsentWrites::answered(const Client& client, const Message& response) {
+  if (!protocol::is<protocol::MetadataResponse>(response)) return;
+  auto& own = interests_[client.node];
+  for (const auto& topic : protocol::as<protocol::MetadataResponse>(response).topics) {
+    if (!topic.name || !own.contains(*topic.name)) continue;
+    own.at(*topic.name).refused = topic.error_code != protocol::ErrorCode::kNone &&
+                                  !run_.history().partitions_of(*topic.name).empty();
+  }
+}
+
+void UnsentWrites::sent(const Attempt& attempt) {
+  const Instant now = run_.world().now();
+  Interest& interest = interests_[attempt.client->node][*attempt.topic];
+  interest.client = attempt.client;
+  interest.refused = false;
+  Interest::Partition& partition = interest.partitions[attempt.partition.partition];
+  interest.wrote = partition.wrote = now;
+  for (const Period& one : std::exchange(partition.unreached, {})) {
+    if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
+  }
+}
+
+bool UnsentWrites::asked_for(NodeIndex client, const std::string& topic, Instant since) const {
+  const auto own = interests_.find(client);
+  return own != interests_.end() && own->second.contains(topic) &&
+         own->second.at(topic).asked >= since;
+}
+
+void UnsentWrites::extend(Periods& periods) const {
+  const Instant now = run_.world().now();
+  if (periods.empty() || now - periods.back().to > history::kStall) periods.push_back({now, now});
+  periods.back().to = now;
+}
+
+// Once a process has written to a partition, WireFeed follows whether it reaches the leader.
+void UnsentWrites::look(NodeIndex client, Instant started,
+                        const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+  const Instant now = run_.world().now();
+  for (auto& [topic, interest] : interests_[client]) {
+    const bool has_work = interest.wrote >= started ? now - *interest.wrote <= kStillWriting
+                                                    : interest.asked >= started;
+    const std::vector<PartitionRef>& refs = run_.history().partitions_of(topic);
+    if (refs.empty() || interest.refused) {
+      Periods& periods = interest.without_topic;
+      if (has_work || (!periods.empty() && periods.back().to >= started &&
+                       now - periods.back().to <= history::kStall))
+        extend(periods);
+    } else if (has_work && run_.driver().faults_applied() > 0) {
+      for (const PartitionRef ref : refs) {
+        Interest::Partition& partition = interest.partitions[ref.partition];
+        if (partition.wrote < started && cannot_connect(client, ref)) extend(partition.unreached);
+      }
+    }
+  }
+}
+
+// A client that has never written to the topic is taken for a producer only while it keeps asking.
+Duration UnsentWrites::doubt_of(const std::string& topic, const Interest& interest) const {
+  if (!interest.wrote && !only_produces(*interest.client)) return {};
+  const history::History& history = run_.history();
+  const Instant now = run_.world().now(), until = interest.wrote ? now : *interest.asked;
+  const Periods known = counted(
+      history, topic,
+      interest.wrote ? history.find_writer(interest.client->node.value(), topic) : std::nullopt,
+      now);
+  const auto beyond_known = [&](const Periods& of_partition) {
+    Periods all = known;
+    for (const Periods* some : {&interest.without_topic, &of_partition}) {
+      for (const Period& one : *some) {
+        const Period part{one.from, std::min(one.to, until)};
+        if (part.length() > history::kStall) all.push_back(part);
+      }
+    }
+    return time_covered(all) - time_covered(known);
+  };
+  Duration longest = beyond_known({});
+  for (const auto& [index, partition] : interest.partitions) {
+    const Periods& periods = interest.wrote ? partition.before_writes : partition.unreached;
+    if (!periods.empty()) longest = std::max(longest, beyond_known(periods));
+  }
+  return longest > history::kStall ? longest : Duration{};
+}
+
+void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
+  for (const auto& [client, topics] : interests_) {
+    for (const auto& [topic, interest] : topics) {
+      const Duration doubt = evidence.covers(topic) ? doubt_of(topic, interest) : Duration{};
+      if (doubt.ns == 0) continue;
+      evidence.doubtful_waits[topic] = std::max(evidence.doubtful_waits[topic], doubt);
+      if (const auto writer = run_.history().find_writer(client.value(), topic))
+        evidence.doubtful_latencies[*writer] =
+            std::max(evidence.doubtful_latencies[*writer], doubt);
+      evidence.remarks.push_back(printable(fmt::format(
+          "{} had no leader of {} to write to for {} s that no wait includes; {} may have "
+          "held records back or given them up",
+          run::client_name(run_, client.value()), topic, in_seconds(doubt, 1),
+          interest.wrote ? "it" : "if it is a producer, it")));
+    }
+  }
+}
+
+}  // namespace logarium::lab

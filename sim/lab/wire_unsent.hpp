@@ -1,0 +1,60 @@
+#pragma once
+// UnsentWrites: the times in which a producer may have had records that it could not send at all.
+// The wire then shows only its Metadata requests, so those times are in doubt.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/judge/evidence.hpp"
+#include "sim/lab/ledger.hpp"
+
+namespace logarium::lab {
+
+// A client that has not written to a partition for so long is taken to have no work for it.
+inline constexpr Duration kStillWriting = seconds(5);
+
+class UnsentWrites {
+ public:
+  // REQUIRES: the run and all clients outlive it.
+  explicit UnsentWrites(const run::Run& run) : run_(run) {}
+
+  void requested(const Client& client, const Message& request);
+  void answered(const Client& client, const Message& response);
+  void sent(const Attempt& attempt);
+  // Whether the client has named the topic in a Metadata request since then.
+  [[nodiscard]] bool asked_for(NodeIndex client, const std::string& topic, Instant since) const;
+
+  // Of a client that has had a connection since `started`.
+  void look(NodeIndex client, Instant started,
+            const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect);
+  void add_doubts_to(run::Evidence& evidence) const;
+
+ private:
+  using Periods = std::vector<history::Period>;
+  // One client's dealings with one topic.
+  struct Interest {
+    const Client* client = nullptr;
+    std::optional<Instant> asked = {}, wrote = {};  // last
+    bool refused = false;  // its last Metadata response had an error although the topic exists
+    Periods without_topic = {};
+    struct Partition {
+      std::optional<Instant> wrote;
+      Periods unreached;  // since it last wrote
+      Periods before_writes;
+    };
+    std::map<PartitionIndex, Partition> partitions = {};
+  };
+
+  void extend(Periods& periods) const;
+  // The longest time for one partition that is in no wait of the history.
+  [[nodiscard]] Duration doubt_of(const std::string& topic, const Interest& interest) const;
+
+  const run::Run& run_;
+  std::map<NodeIndex, std::map<std::string, Interest>> interests_;
+};
+
+}  // namespace logarium::lab

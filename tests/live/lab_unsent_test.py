@@ -1,0 +1,103 @@
+"""A producer that cannot send shows only Metadata requests, so that time is in doubt."""
+
+import sys
+import time
+
+import labs
+from lab_history_test import config, confluent_kafka, member, place, read
+from lab_starts_test import within
+from labs import Lab, check, same, says, with_each
+from serving import PATIENCE_S
+
+WRITES = 'seconds without writes'
+NOTE = 'that no wait includes'
+MANUAL = ('--set', 'auto.create.topics.enable=false')
+HINDRANCES = {
+    'crash': {'crash': 'leader(orders-0)'},
+    'pause': {'pause': 'leader(orders-0)'},
+    'metadata': {'error code': {'api': 'Metadata', 'error': 'LEADER_NOT_AVAILABLE'}},
+}
+
+
+def impatient(lab, name='shop'):
+    return confluent_kafka.Producer(config(lab, name, message_timeout_ms=700))
+
+
+def write(shop, seconds, until_acknowledged=False, topic='orders'):
+    """Returns the longest time without an acknowledgement."""
+    times = [time.monotonic()]
+
+    def delivered(error, _):
+        if error is None:
+            times.append(time.monotonic())
+    while time.monotonic() - times[0] < seconds and not (until_acknowledged and len(times) > 1):
+        try:
+            shop.produce(topic, 'goods', partition=0, on_delivery=delivered)
+        except confluent_kafka.KafkaException:
+            pass  # it knows that the topic is missing
+        shop.poll(0)
+        time.sleep(0.1)
+    times.append(time.monotonic())
+    shop.flush(PATIENCE_S)
+    return max(later - earlier for earlier, later in zip(times, times[1:]))
+
+
+def in_doubt(lab, waited):
+    verdict = within(lab, WRITES, 2)
+    check(waited > 4 and not verdict['as_expected'], f'{waited} s: {verdict["report"]}')
+    same(within(lab, WRITES, 300)['verdict'], 'pass')
+    return verdict
+
+
+@with_each('crash', 'pause', 'metadata')
+def test_a_producer_starts_during_an_outage_and_gives_its_records_up(how):
+    with Lab('--topic', 'orders:3', '--set', 'broker.session.timeout.ms=7000') as lab:
+        lab.fault(HINDRANCES[how] | {'for': '6s'})
+        shop = impatient(lab)
+        says(in_doubt(lab, write(shop, PATIENCE_S, until_acknowledged=True)), NOTE)
+
+
+def test_a_topic_is_created_late():
+    with Lab('--topic', 'other', *MANUAL) as lab:
+        lab.fault({'at': '6s', 'create topic': {'name': 'orders'}})
+        shop = impatient(lab)
+        verdict = in_doubt(lab, write(shop, PATIENCE_S, until_acknowledged=True))
+        check('has no effect' not in verdict['report'], verdict['report'])
+
+
+def test_a_topic_never_exists():
+    with Lab('--topic', 'other', *MANUAL) as lab:
+        place(lab, range(3), 'other')
+        shop = impatient(lab, 'lost')
+        says(in_doubt(lab, write(shop, 6))['report'], 'if it is a producer')
+
+
+def test_a_topic_is_deleted_under_its_producer():
+    with Lab('--topic', 'orders', *MANUAL) as lab:
+        shop = impatient(lab)
+        write(shop, PATIENCE_S, until_acknowledged=True)
+        lab.fault({'delete topic': 'orders'})
+        waited = write(shop, 10)
+        check(waited > 9 and not within(lab, WRITES, 7)['as_expected'], f'{waited} s')
+
+
+def test_clients_that_do_not_write_leave_no_doubt():
+    with Lab('--topic', 'orders:3', '--set', 'broker.session.timeout.ms=3000', *MANUAL) as lab:
+        place(lab, range(3), partitions=3)
+        billing = member(lab, auto_offset_reset='earliest')
+        read(billing, 3)
+        lost = confluent_kafka.Consumer(config(lab, 'lost', group_id='lost'))
+        lost.subscribe(['missing'])
+        late = impatient(lab, 'late')
+        lab.fault({'crash': 'leader(orders-0)', 'for': '5s'})
+        for _ in range(25):
+            billing.poll(0.1)
+            lost.poll(0.1)
+        lab.leader('orders', 0)
+        write(late, PATIENCE_S, until_acknowledged=True)
+        report = lab.judge()['report']
+        check('billing had no leader' not in report and 'lost had no leader' not in report, report)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
