@@ -65,8 +65,8 @@ auto severity(const Measured& one) {
     if (one.records.contains(name)) missed = std::max(missed, one.records.at(name));
   }
   return std::tuple(one.all.lost, one.verdict == run::Verdict::kFail, missed,
-                    one.verdict == run::Verdict::kInconclusive, one.failed > 0, one.outage_ms,
-                    one.failed, one.all.commits_ms, one.p99_write_ms);
+                    one.verdict == run::Verdict::kInconclusive, one.failed, one.outage_ms,
+                    one.all.commits_ms, one.p99_write_ms);
 }
 
 ClientImpact impact_on(const Measured& measured, const std::string& topic) {

@@ -12,6 +12,7 @@
 #include "engine/config/value_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/notices.hpp"
@@ -42,6 +43,12 @@ scenario::Fault fault_at(Duration at, std::vector<std::string> targets, Type typ
   fault.at = Number::of(at);
   fault.action = scenario::Action(type);
   return fault;
+}
+
+// Scenarios have no other way to say that a cluster has a quota.
+bool is_standing_quota(const scenario::Fault& fault) {
+  return fault.action.as<faults::SetQuota>() != nullptr && fault.at == Number::of(Duration{}) &&
+         !fault.every && !fault.when && fault.after.empty();
 }
 
 std::string broker_target(std::int64_t broker) { return fmt::format("broker({})", broker); }
@@ -396,15 +403,20 @@ class FailureList {
 
 scenario::Model steady_model(const scenario::Model& model, std::uint64_t seed,
                              std::vector<std::string>& notes) {
+  const auto is_failure = [](const scenario::Fault& fault) { return !is_standing_quota(fault); };
   scenario::Model faultless = model;
-  faultless.faults.clear();
+  const bool had_failures = std::erase_if(faultless.faults, is_failure) > 0;
   for (std::string& notice : scenario::notices(faultless)) notes.push_back(std::move(notice));
-  if (!model.faults.empty()) notes.emplace_back("the scenario's own faults are left out");
+  if (had_failures) notes.emplace_back("the scenario's own faults are left out");
+  if (!faultless.faults.empty())
+    notes.emplace_back("quotas that are set at 0 s apply in every run");
   const scenario::Plan plan = scenario::resolve(model, seed);
   scenario::Model out = plan.model;
   out.schema.clear();
   out.proves.clear();
-  out.faults.clear();
+  std::erase_if(out.faults,
+                [&](const auto& one) { return is_failure(model.faults.at(one.origin)); });
+  for (scenario::Fault& quota : out.faults) quota.optional = true;
   out.phases.clear();
   out.expect = {};
   out.budget = scenario::BudgetKind::kOff;
@@ -433,7 +445,7 @@ Failure lasting(Failure failure, Duration lasts) {
 
 scenario::Model with_failure(scenario::Model steady, const Failure& failure) {
   steady.name = failure.name;
-  steady.faults = failure.faults;
+  steady.faults.insert(steady.faults.end(), failure.faults.begin(), failure.faults.end());
   steady.duration = Number::of(failure.chaos + kQuiesce);
   steady.phases = {{scenario::PhaseKind::kChaos, Number::of(failure.chaos)}};
   return steady;

@@ -13,11 +13,6 @@ namespace logarium::importer {
 
 using Entries = std::vector<live::PropertyLine>;
 
-// Without quote marks, the fences of Markdown and Jira and what lies around them, and the
-// characters that browsers and editors add. Every line keeps its number.
-[[nodiscard]] std::string without_markup(std::string_view text, const std::string& file,
-                                         Notes& notes);
-
 struct LoggedConfigs {
   struct Dump {
     std::string_view kind;  // "Kafka", "Producer", "Consumer" or empty

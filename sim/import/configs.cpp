@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/config/definition.hpp"
 #include "engine/config/value_text.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/reader.hpp"
@@ -67,6 +68,18 @@ std::string config_within(ConfigKind kind, std::string_view line) {
   return {};
 }
 
+// The config that a misspelt name stands for; else empty. The name itself may be part of a secret.
+std::string resembled_config(ConfigKind kind, const std::string& name) {
+  constexpr std::size_t kLengthMax = 80;
+  if (name.size() > kLengthMax) return {};
+  std::string dotted = lower_case(name);
+  std::ranges::replace_if(
+      dotted, [](char one) { return one == '_' || one == '-'; }, '.');
+  std::vector<std::string> names;
+  for (const ConfigEntry& entry : scenario::config_table(kind)) names.emplace_back(entry.name);
+  return nearest_name(dotted, names);
+}
+
 bool is_accepted(ConfigKind kind, const std::string& name, const std::string& value) {
   if (!is_number_or_flag(value) && std::ranges::count(kWordConfigs, name) == 0) return false;
   // Only a consumer's whole config checks its assignors.
@@ -103,11 +116,14 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
       } else {
         notes.add(kLeftOut, "configs whose value a scenario does not accept", name);
       }
-    } else if (looks_like_config(name, value) || scenario::has_no_effect(name)) {
+    } else if (looks_like_config(name, value) || scenario::has_no_effect(name) ||
+               scenario::is_of_servers(name)) {
       notes.add(kLeftOut, "configs that are not simulated", name);
     } else if (const std::string hidden = config_within(kind, name + '=' + value);
                !hidden.empty()) {
       notes.add(kLeftOut, "configs with other text before them on their line", hidden);
+    } else if (const std::string meant = resembled_config(kind, name); !meant.empty()) {
+      notes.add(kLeftOut, "entries that look like a misspelling of", meant);
     } else {
       notes.add(kLeftOut, "entries that are empty or not named like a config of Kafka");
     }
@@ -122,6 +138,13 @@ Properties compatible_configs(ConfigKind kind, const Properties& base, const Pro
     return scenario::config_problem(kind, added).empty();
   };
   if (valid(more)) return more;
+  // A delivery.timeout.ms that leaves no room for linger.ms was written for an older client.
+  if (Properties older = more;
+      kind == ConfigKind::kProducer && older.emplace("linger.ms", "0").second && valid(older)) {
+    notes.add(Notes::Kind::kAssumed,
+              "linger.ms=0 as before Kafka 4, since delivery.timeout.ms needs that");
+    return older;
+  }
   // A config may be valid only once another one is there.
   Properties out;
   for (std::size_t before = more.size() + 1; before != out.size();) {

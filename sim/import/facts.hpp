@@ -74,6 +74,8 @@ class Notes {
 
 inline constexpr const char* kUnresolved =
     "configs with a placeholder that has no value in the file";
+inline constexpr const char* kQuotas =
+    "client quotas, which a \"set quota\" fault at 0s adds, also for a drill";
 inline constexpr const char* kRecovered = "offline or under-replicated partitions have recovered";
 
 struct Facts {

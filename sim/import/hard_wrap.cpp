@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/config/value_text.hpp"
+#include "sim/import/markup.hpp"
 #include "sim/import/topic_lines.hpp"
 
 namespace logarium::importer {
@@ -145,14 +146,14 @@ TextLines lines_with_empty_ones(std::string_view text) {
 
 std::string without_quote_marks(std::string_view text) {
   const TextLines lines = lines_with_empty_ones(text);
-  TextLines unquoted = lines;
+  TextLines plain = lines;
   std::size_t width = 0;
-  for (std::string_view& line : unquoted) {
+  for (std::string_view& line : plain) {
     if (line.starts_with('>')) width = std::max(width, columns_of(line));
-    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
+    line = without_reply_marks(line);
   }
   // A terminal that wraps a quoted line does not repeat the mark.
-  return joined_while(unquoted, [&](std::size_t first, std::size_t i) {
+  return joined_while(plain, [&](std::size_t first, std::size_t i) {
     return lines[first].starts_with('>') && !lines[i + 1].starts_with('>') &&
            width >= kWrapWidthMin && columns_of(lines[i]) == width &&
            !is_remark(lines[i], lines[i + 1]);

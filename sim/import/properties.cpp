@@ -10,6 +10,7 @@
 #include "engine/live/properties_file.hpp"
 #include "sim/import/client_file.hpp"
 #include "sim/import/configs.hpp"
+#include "sim/import/markup.hpp"
 #include "sim/scenario/config_names.hpp"
 
 namespace logarium::importer {

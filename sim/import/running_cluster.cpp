@@ -8,6 +8,7 @@
 
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
+#include "engine/protocol/messages/describe_client_quotas.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_log_dirs.hpp"
 #include "engine/protocol/messages/describe_quorum.hpp"
@@ -44,6 +45,7 @@ class ClusterReader {
     read_configs();
     if (!facts_.zookeeper) read_quorum();
     read_features();
+    read_quotas();
     if (observe > Duration{}) read_traffic(observe);
     read_groups();  // last, so that a group which has just started has its assignment
     return Ok{};
@@ -128,6 +130,21 @@ class ClusterReader {
       for (const auto& partition : topic.partitions) {
         for (const auto& voter : partition.current_voters) facts_.voters.insert(voter.replica_id);
       }
+    }
+  }
+
+  // A cluster does not show which clients a quota limits. The names of users are not copied.
+  void read_quotas() {
+    const auto answer =
+        Step(target_).admin.ask(std::make_shared<protocol::DescribeClientQuotasRequest>());
+    if (!answer) return unread("client quotas", answer.error().message);
+    const auto& quotas = protocol::as<protocol::DescribeClientQuotasResponse>(answer.value());
+    if (quotas.error_code != ErrorCode::kNone)
+      return unread("client quotas", name_of(quotas.error_code));
+    if (!quotas.entries) return;
+    for (const auto& entry : *quotas.entries) {
+      for (const auto& quota : entry.values)
+        facts_.notes.add(Notes::Kind::kLeftOut, kQuotas, quota.key);
     }
   }
 

@@ -353,7 +353,7 @@ struct Model {
   std::int64_t fuzzers = 0;  // see sim/fuzz
   // Names of client properties that the file has and that have no effect; their values are dropped.
   std::vector<std::string> unused_client_configs;
-  std::vector<std::string> partial_settings;  // notes from `--set` and from drawing; not a key
+  std::vector<std::string> partial_settings;  // notes from reading, `--set` and drawing; not a key
   std::vector<Fault> faults;
   BudgetKind budget = BudgetKind::kOff;
   std::vector<Phase> phases;  // empty: chaos for `duration` (less 20 s), heal all, quiesce

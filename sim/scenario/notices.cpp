@@ -260,7 +260,8 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   }
   const auto creates = config.find("auto.create.topics.enable");
   const bool on_demand = creates != config.end() && creates->second.text != "false";
-  if (on_demand || model.fuzzers > 0 || brokers_make_topics(model)) return;
+  // A scenario without clients is for a lab, whose real clients may create topics.
+  if (on_demand || model.clients.empty() || model.fuzzers > 0 || brokers_make_topics(model)) return;
   for (const auto& [name, key] : {std::pair{"default.replication.factor", "replication.factor"},
                                   {"num.partitions", "partitions"}}) {
     if (config.contains(name))

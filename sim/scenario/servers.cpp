@@ -4,8 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
+#include "engine/base/printable.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace logarium::scenario {
@@ -36,6 +38,38 @@ std::string rack_of_broker(const Cluster& cluster, std::int64_t id, std::size_t 
     if (!own.rack.empty()) rack = own.rack;
   }
   return rack;
+}
+
+void note_unused_factors(Model& model, const Findings& findings) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < model.topics.size(); ++i) {
+    const Topic& topic = model.topics[i];
+    const auto fits = [&topic](const auto& replicas) {
+      return topic.replication_factor == Number::constant(std::ssize(replicas));
+    };
+    if (!topic.assignment.empty() && std::ranges::none_of(topic.assignment, fits) &&
+        findings.known(fmt::format("topics[{}].replication.factor", i)))
+      names.push_back(topic.name);
+  }
+  if (names.empty()) return;
+  model.partial_settings.push_back(printable(fmt::format(
+      R"("replication.factor" has no effect on {}{}: the "assignment" lists another number of replicas)",
+      names.front(), names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : "")));
+}
+
+void note_replaced_racks(Model& model) {
+  std::map<std::int64_t, std::set<std::string>> racks;
+  for (const BrokerOverride& own : model.cluster.per_broker) {
+    if (!own.rack.empty()) racks[own.broker].insert(own.rack);
+    if (own.config.contains("broker.rack"))
+      racks[own.broker].insert(own.config.at("broker.rack").text);
+  }
+  for (const auto& [id, named] : racks) {
+    if (named.size() < 2) continue;
+    model.partial_settings.push_back(
+        printable(fmt::format(R"("per broker" gives broker {} the racks {}; it is in {})", id,
+                              fmt::join(named, " and "), rack_of_broker(model.cluster, id, 0))));
+  }
 }
 
 // `role` is "broker" or "controller".
@@ -156,6 +190,8 @@ void complete_servers(Model& model, Findings& findings) {
     if (!topic.assignment.empty() && !findings.known(fmt::format("topics[{}].partitions", i)))
       topic.partitions = Number::constant(std::ssize(topic.assignment));
   }
+  note_unused_factors(model, findings);
+  note_replaced_racks(model);
   if (cluster.broker_ids.empty() && !findings.known("cluster.brokers")) {
     take_ids_from_assignments(model);
   }

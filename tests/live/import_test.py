@@ -15,6 +15,7 @@ import threading
 from admin.clusters import kafka_cluster, logarium_cluster
 from admin_session import KAFKA
 from kafka_tools import install
+from labs import Lab
 from serving import (
     PATIENCE_S,
     PROGRAM,
@@ -234,6 +235,19 @@ def a_cluster_on_zookeeper_keeps_its_mode():
     check('could not be read' not in notes, notes)
 
 
+def client_quotas_are_listed_as_left_out():
+    with Lab('--topic', 'orders') as lab:
+
+        def import_of_lab():
+            return imported('--bootstrap-server', lab.bootstrap, '--observe', '0s')
+
+        _, notes, _ = import_of_lab()
+        check('quotas' not in notes and 'not named like' not in notes, notes)
+        lab.fault({'set quota': {'client.id': 'shop', 'producer_byte_rate': '40KiB/s'}})
+        eventually(lambda: 'producer_byte_rate' in import_of_lab()[1], 'a note on the quota')
+        check('client quotas' in import_of_lab()[0]['story'], 'a drill does not show the note')
+
+
 def a_cluster_that_does_not_respond_gives_no_scenario():
     with socket.socket() as deaf:
         deaf.bind(('127.0.0.1', 0))
@@ -253,6 +267,7 @@ if __name__ == '__main__':
                 a_cluster_is_imported_and_drilled,
                 a_secured_cluster_is_imported_without_its_secrets,
                 a_cluster_on_zookeeper_keeps_its_mode,
+                client_quotas_are_listed_as_left_out,
                 a_cluster_that_does_not_respond_gives_no_scenario,
             ]
         )

@@ -29,6 +29,34 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_more_failed_sends_rank_above_a_longer_wait(self):
+        def writer(topic, rate, timeout):
+            config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': timeout}
+            return producer(topic, rate=rate, keys={'uniform': [0, 999]}, config=config)
+        worst = self.worst({
+            'cluster': {'brokers': 4, 'racks': ['a', 'a', 'b', 'b']},
+            'topics': [{**TWO, 'name': 'pay', 'partitions': 1, 'assignment': [[3, 4, 1]]},
+                       {**TWO, 'assignment': [[1, 2, 3], [2, 1, 3]]}],
+            'clients': [writer('pay', '50/s', 5000), writer('t', '2/s', 58000)]}, '--only', 'rack')
+        self.assertEqual(worst['name'], 'rack-b')
+
+    def test_a_quota_from_the_start_applies_in_each_failure(self):
+        # Each of three brokers gets a third of 100 KB/s, and each of two too much.
+        def wait(at):
+            quota = {'client.id': '<default>', 'producer_byte_rate': '40KiB/s'}
+            writer = producer(rate='100/s', keys={'uniform': [0, 9999]}, **{'value size': '1000B'})
+            return self.worst({'topics': [{**TWO, 'partitions': 3}], 'clients': [writer],
+                               'faults': [{'at': at, 'set quota': quota}]}, '--only', 'broker')
+        self.assertGreater(wait('0s')['partition_s'], 1.5 * wait('1s')['partition_s'])
+
+    def test_keys_that_others_override_get_a_note(self):
+        racks = [{'broker': 2, 'rack': 'a'}, {'broker': 2, 'config': {'broker.rack': 'c'}}]
+        for factor, noted in (3, True), (1, False):
+            text = report('disk', '--no-advice', cluster={'per broker': racks[:1 + noted]},
+                          topics=[{'name': 't', 'replication.factor': factor, 'assignment': [[1]]}])
+            self.assertEqual('"replication.factor" has no effect on t:' in text, noted, text)
+            self.assertEqual('broker 2 the racks a and c; it is in c' in text, noted, text)
+
     def test_consecutive_waits_for_writes_and_reads_add_up(self):
         topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
         worst = self.worst({'cluster': {'racks': ['a', 'b', 'c']}, 'topics': [topic],

@@ -188,6 +188,22 @@ class Import(unittest.TestCase):
                 self.assertEqual(scenario['topics'], [TOPIC])
                 self.assertEqual(scenario['cluster']['broker ids'], [0, 7, 40])
 
+    def test_a_delivery_timeout_of_an_older_client_is_kept(self):
+        scenario = self.imported(CLEAN, clients=['delivery.timeout.ms=30000\n'])
+        self.assertEqual(scenario['clients'][0]['producer']['config'],
+                         {'delivery.timeout.ms': 30000, 'linger.ms': 0})
+        self.assertIn('linger.ms=0 as before Kafka 4', self.notes)
+        self.imported(CLEAN, clients=['delivery.timeout.ms=30000\nlinger.ms=5\n'])
+        self.assertIn('conflict with other configs', self.notes)
+
+    def test_a_misspelt_config_is_named_by_the_right_one(self):
+        for wrong, right in ('ack=1', 'acks'), ('REQUEST_TIMEOUT_MS=3000', 'request.timeout.ms'):
+            self.imported(CLEAN, clients=[f'{wrong}\nlinger.ms=5\n'])
+            self.assertIn(f'misspelling of: {right}', self.notes)
+        self.imported(CLEAN, servers=['broker.id=7\nlisteners=PLAINTEXT://secret:9092\n'])
+        self.assertNotIn('not named like', self.notes)
+        self.assertNotIn('secret', self.printed)
+
     def test_a_terminal_may_wrap_the_lines_at_any_width(self):
         whole = FORMS['Kafka 3.9 with older brokers'].replace('=2', '=2,retention.ms=86400000')
         expected = self.imported(whole)

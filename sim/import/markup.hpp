@@ -1,0 +1,19 @@
+#pragma once
+// What mail, Markdown and Jira add to a pasted text.
+
+#include <string>
+#include <string_view>
+
+#include "sim/import/facts.hpp"
+
+namespace logarium::importer {
+
+// Without the ">" marks at its start.
+[[nodiscard]] std::string_view without_reply_marks(std::string_view line);
+
+// Without quote marks, fences and what lies around them, and the characters that browsers and
+// editors add. Every line keeps its number.
+[[nodiscard]] std::string without_markup(std::string_view text, const std::string& file,
+                                         Notes& notes);
+
+}  // namespace logarium::importer
