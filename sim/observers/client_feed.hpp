@@ -85,6 +85,7 @@ class ClientFeed {
     std::optional<Instant> since;     // its first records after that
     std::optional<NodeIndex> reader;  // the member that has got records since the last time
     std::optional<NodeIndex> waiter;  // the last one that has not committed them either
+    bool was_down = false;            // for more than kLoopGap, since `since`
   };
 
   void on_server_note(const Scene& scene, NodeIndex node, const Note& note);

@@ -96,8 +96,10 @@ void ClientFeed::follow_rewind(const Scene& scene, NodeIndex node,
   const Client& former = clients_[reader->value()];
   const bool ended = former.ended > rewind.since;
   const bool is_up = scene.state.node(*reader).up;
-  if (ended && (is_up ? former.was_down : now - *former.ended) > history::kLoopGap)
-    return end_loop(rewind);
+  // One long downtime is no loop yet.
+  if (ended && (is_up ? former.was_down : now - *former.ended) > history::kLoopGap &&
+      !rewind.waiter && !std::exchange(rewind.was_down, true))
+    return;
   history::Waiter& waiter = commit_waiter(*reader);
   // A commit that has failed since then has its own wait.
   if (!rewind.waiter && waiter.waited_after(*rewind.since)) return end_loop(rewind);
@@ -117,6 +119,7 @@ void ClientFeed::read_again(Rewind& rewind, NodeIndex node, Instant now) {
 
 void ClientFeed::end_loop(Rewind& rewind) {
   rewind.since.reset();
+  rewind.was_down = false;
   if (const auto waiter = std::exchange(rewind.waiter, std::nullopt)) {
     commit_waiter(*waiter).stop();
     crash_loops_.erase(*waiter);

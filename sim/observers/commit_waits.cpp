@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/history/waiter.hpp"
+#include "sim/workload/copy_history.hpp"
 #include "sim/workload/transfers_application.hpp"
 
 namespace logarium::run {
@@ -43,30 +44,35 @@ void CommitWaits::finish(OfId& id) const {
   id.crashes = false;
 }
 
-// The wait begins with the first of two transactions in a row that a crash has cut off.
-void CommitWaits::follow_crashes(world::NodeIndex node, const workload::TransactionHistory& made,
+// The wait begins with the first of two transactions in a row that a crash has cut off. After a
+// long downtime it takes three of a copier, whose inputs wait unless another member commits.
+void CommitWaits::follow_crashes(world::NodeIndex node, const workload::Application& application,
                                  const OfClient& before, Instant now) {
-  OfClient& client = clients_[node];
+  const workload::TransactionHistory& made = *application.transaction_history();
+  const workload::CopyHistory* copier = application.copy_history();
+  Kills& kills = clients_[node].kills;
   OfId& id = ids_[made.transactional_id()];
-  if (client.last_kill && now - *client.last_kill > history::kLoopGap) {
-    client.first_kill = client.last_kill = std::nullopt;
-    if (std::exchange(id.crashes, false) && !before.waited) finish(id);
+  if (kills.last && now - *kills.last > history::kLoopGap) {
+    kills.needed = 3;
+    if (copier == nullptr || copied_[copier->group] > kills.first) {
+      kills = {};
+      if (std::exchange(id.crashes, false) && !before.waited) finish(id);
+    }
   }
-  if (made.open() && !is_barrier(made, *made.open())) client.last_kill.reset();
+  if (made.open() && !is_barrier(made, *made.open())) kills.last.reset();
   if (made.ended().size() == before.ended || is_barrier(made, made.ended().back())) return;
   if (!was_killed(made.ended().back())) {
     if (made.ended().back().error == protocol::ErrorCode::kNone) id.succeeded = now;
+    if (copier != nullptr) copied_[copier->group] = now;
     id.crashes = false;
-    client.first_kill = client.last_kill = std::nullopt;
+    kills = {};
     return;
   }
-  client.last_kill = now;
-  if (!client.first_kill) {
-    client.first_kill = now;
-    return;
-  }
-  const Instant from = std::max(
-      {*client.first_kill, id.succeeded, id.over.empty() ? Instant{0} : id.over.back().to});
+  kills.last = now;
+  if (++kills.count == 1) kills.first = now;
+  if (kills.count < kills.needed) return;
+  const Instant from =
+      std::max({kills.first, id.succeeded, id.over.empty() ? Instant{0} : id.over.back().to});
   if (!id.present) id.present = Wait{from, now, node};
   id.present->from = std::min(id.present->from, from);
   id.present->to = now;
@@ -86,11 +92,10 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
                        !made.ended().empty() &&
                        made.ended().back().learned == note::TransactionOutcome::kAborted;
   const OfClient before = clients_[node];
-  clients_[node] = {made.ended().size(), sent.acked(),    made.errors(), waits, aborted,
-                    before.first_kill,   before.last_kill};
+  clients_[node] = {made.ended().size(), sent.acked(), made.errors(), waits, aborted, before.kills};
   OfId& id = ids_[made.transactional_id()];
   if (transfers != nullptr) id.transfers.insert(node);
-  follow_crashes(node, made, before, now);
+  follow_crashes(node, application, before, now);
   if (made.errors() > before.errors) id.idle.reset();
   if (id.present && before.aborted && !before.waited && made.open() &&
       now - id.present->to > least_)

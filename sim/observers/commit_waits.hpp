@@ -40,14 +40,18 @@ class CommitWaits {
   [[nodiscard]] std::map<std::string, std::vector<Wait>> all() const;
 
  private:
+  // The transactions in a row that the end of a client's process has cut off.
+  struct Kills {
+    int count = 0, needed = 2;  // for a crash loop
+    Instant first{0};
+    std::optional<Instant> last;  // if no other has begun since
+  };
   struct OfClient {
     std::size_t ended = 0;
     std::uint64_t acked = 0, errors = 0;
     bool waited = false;
     bool aborted = false;  // its last transaction, and it has begun no other
-    // When the end of its process cut a transaction off: first in a row, and last if no other has
-    // begun since.
-    std::optional<Instant> first_kill = {}, last_kill = {};
+    Kills kills = {};
   };
   struct OfId {
     std::optional<Wait> present;
@@ -59,13 +63,14 @@ class CommitWaits {
     std::set<world::NodeIndex> transfers;  // the clients of that kind
   };
   void finish(OfId& id) const;
-  void follow_crashes(world::NodeIndex node, const workload::TransactionHistory& made,
+  void follow_crashes(world::NodeIndex node, const workload::Application& application,
                       const OfClient& before, Instant now);
   static void await_restart(const world::World& world, OfId& id);
 
   Duration least_;
   std::map<world::NodeIndex, OfClient> clients_;
   std::map<std::string, OfId> ids_;
+  std::map<std::string, Instant> copied_;  // when a copier of each group last ended a transaction
 };
 
 }  // namespace logarium::run

@@ -99,6 +99,24 @@ class CrashLoops(Case):
         down = [*crashes(12), fault(14, 'crash', 'members(g)', 30)]
         self.assertEqual(self.commit_wait(down)[1], 0)
 
+    def test_long_downtimes_in_a_row_are_a_loop(self):
+        # Each process lives for 4 s, less than auto.commit.interval.ms. The last starts at 76 s.
+        faults = [fault(at, 'crash', 'members(g)', 12) for at in (16, 32, 48, 64)]
+        result = run(clients=[producer(rate='20/s'), member(static=True)], faults=faults,
+                     phases=[{'chaos': '100s'}])
+        self.wait(result, 'without_offset_commits', 51, 55, 'client down')
+
+    def test_a_copier_waits_through_its_downtimes_unless_another_member_commits(self):
+        faults = [fault(at, 'crash', 'client(c-1)', 12) for at in (16, 33, 50, 67)]
+        for members, least, most in (1, 60, 80), (2, 0, 9):
+            worker = copier(name='c', count=members, processing={'per poll': '3s'},
+                            **{'consumer config': {'session.timeout.ms': 6000}})
+            result = run(topics=[{'name': 'in', 'partitions': 2}, {'name': 'out'}], faults=faults,
+                         clients=[producer('in', rate='20/s', keys={'uniform': [0, 99]}), worker],
+                         phases=[{'chaos': '100s'}])
+            waited = result['counts']['seconds without commits']
+            self.assertTrue(least <= waited <= most, (members, waited))
+
     def test_a_member_that_never_commits_does_not_wait_to(self):
         manual = {'enable.auto.commit': False}
         self.assertEqual(self.commit_wait(crashes(12, 16, 20), config=manual)[1], 0)
