@@ -187,6 +187,7 @@ class ImpactFinder {
     join_roots(phases);
     std::vector<Impact::Reason> reasons = summed(phases);
     sort_longest_first(reasons);
+    hide_by_sequel(wait, phases);
     wait.stretches.push_back(
         {phases.front().from, phases.back().to, why_of(reasons.front().cause, kind), open});
     auto& changes = wait.stretches.back().phases;
@@ -224,7 +225,6 @@ class ImpactFinder {
     if (who == transactional.end()) explain(phases, {PartyKind::kProducerId, client});
     explain(phases, writer);
     if (who != transactional.end()) explain(phases, CauseLog::party_of(who->second));
-    explain(phases, {PartyKind::kBuffer, client});
     explain(phases, {PartyKind::kPartition, 0, writer.partition});
     return phases;
   }

@@ -51,6 +51,9 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (why == Why::kLossyFollower && advice.setting == "broker.session.timeout.ms" &&
       wait < milliseconds(advice.value) * 3 / 4)
     return false;
+  if (why == Why::kRetransmission && advice.setting == "request.timeout.ms" &&
+      wait < std::min(milliseconds(advice.value), milliseconds(advice.other) + kStall * 2))
+    return false;
   // Each attempt costs a timeout.
   if (why == Why::kStaleConnect) return reason.lasted * 2 >= milliseconds(advice.value);
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
@@ -144,7 +147,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known->cause.advice = phase->cause.advice;
     // Replicas come back one after the other. The advice is the ISR's size during most of the wait.
     if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > applied &&
-        phase->cause.advice.other < known->cause.advice.other)
+        (phase->cause.advice.other < known->cause.advice.other ||
+         !phase->cause.advice.partner.empty()))
       known->cause.advice = phase->cause.advice;
     // A shorter timeout would have ended the transaction before its coordinator failed.
     if (is_behind_transaction(phase->cause.why) && known->cause.advice.setting.empty() &&
@@ -172,6 +176,23 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   }
   std::reverse(out.begin(), out.end());
   return out;
+}
+
+void hide_by_sequel(Impact::Wait& wait, const std::vector<Phase>& next) {
+  if (wait.stretches.size() != 1 || (next.front().from - wait.stretches.back().to) * 10 > kStall)
+    return;
+  const Duration before = wait.stretches.back().to - wait.stretches.back().from;
+  Duration hiding;
+  for (const Phase& phase : next) {
+    const auto is_known = [&](const Impact::Reason& one) {
+      return one.cause.why == phase.cause.why;
+    };
+    if (hides_earlier_ones(phase, next.back().to - next.front().from) &&
+        std::ranges::none_of(wait.reasons, is_known))
+      hiding = hiding + (phase.to - phase.from);
+  }
+  if (hiding < before) return;
+  for (Impact::Reason& reason : wait.reasons) reason.cause.advice = {};
 }
 
 bool reads_alike(Cause a, const Cause& b) {

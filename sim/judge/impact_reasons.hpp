@@ -12,6 +12,9 @@ namespace logarium::run {
 [[nodiscard]] bool reads_alike(Cause a, const Cause& b);
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
 [[nodiscard]] std::vector<Impact::Reason> summed(const std::vector<CauseLog::Phase>& phases);
+// A stall that begins as the wait's first one ends would begin earlier, too. So a longer one with
+// other causes takes the advice away.
+void hide_by_sequel(Impact::Wait& wait, const std::vector<CauseLog::Phase>& next);
 // See Cause::Underlying.
 void use_underlying_causes(std::vector<CauseLog::Phase>& phases);
 // The timeouts of a broker's silence are remembered for a moment after it.

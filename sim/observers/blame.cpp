@@ -232,7 +232,11 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
   std::vector<NodeIndex> writing;
   for (const NodeIndex voter : voters) {
     if (!runs(voter)) continue;
-    if (scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader) return std::nullopt;
+    // Votes alone make a leader, but it commits only what a majority fetches.
+    const auto follows = [&](NodeIndex other) { return !failing_fetches(voter, other); };
+    if (scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader &&
+        2 * std::ranges::count_if(voters, follows) > std::ssize(voters))
+      return std::nullopt;
     ++running;
     if (scene_.world.disk_busy_for(voter) > kUnusual) writing.push_back(voter);
   }

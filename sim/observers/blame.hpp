@@ -148,8 +148,10 @@ class Blame {
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
   // Unknown while it has a leader that runs.
   [[nodiscard]] Cause of_partition(PartitionRef ref) const;
-  // Unknown unless the producer keeps new records waiting for memory.
-  [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
+  // Whether a simulated producer keeps new records waiting for memory.
+  [[nodiscard]] bool is_full(NodeIndex producer) const;
+  // What those for this partition wait for; unknown unless it is_full().
+  [[nodiscard]] Cause of_buffer(NodeIndex producer, PartitionRef ref) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
   // Why records with acks=0 or 1 stay above the high watermark, whether it moves or not.
   [[nodiscard]] Cause of_replication(PartitionRef ref) const;
@@ -203,6 +205,7 @@ class Blame {
   // Adds that a fault keeps the leader from changing its ISR, if one does.
   [[nodiscard]] Cause with_frozen_isr(Cause cause, NodeIndex leader) const;
   [[nodiscard]] Cause of_lookup(const Request& request) const;
+  [[nodiscard]] std::optional<Cause> absent_follower(const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> failing_fetches(NodeIndex leader, NodeIndex follower) const;
@@ -288,7 +291,8 @@ class Blame {
   [[nodiscard]] std::optional<Cause> locked_out(const Request& request,
                                                 std::optional<NodeIndex> broker) const;
 
-  // blame_coordinators.cpp and blame_consumers.cpp: producers, consumers and transactions
+  // blame_producers.cpp, blame_consumers.cpp and blame_coordinators.cpp
+  [[nodiscard]] Cause with_needed_logs(NodeIndex producer, Cause cause) const;
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   // Whether a simulated member cannot rejoin before its offset commit has ended.

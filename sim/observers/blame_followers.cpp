@@ -142,7 +142,7 @@ bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader,
                        NodeIndex follower) const {
   const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
   return !(controller && controller != leader && silent(leader, *controller)) &&
-         has_enough_without(partition, leader, follower);
+         !without_controller(follower) && has_enough_without(partition, leader, follower);
 }
 
 bool Blame::has_enough_without(const PartitionState& partition, NodeIndex leader,
@@ -348,11 +348,29 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   return cause.advice.setting == "replica.lag.time.max.ms" ? with_frozen_isr(cause, leader) : cause;
 }
 
+// A replica of the ISR that is down, has restarted or is not reached, so that any new record would
+// wait for it.
+std::optional<Cause> Blame::absent_follower(const PartitionState& partition) const {
+  const checkers::ReplicaState* leader = partition.replica(*partition.leader);
+  if (leader == nullptr) return std::nullopt;
+  for (const NodeId id : partition.replicas) {
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
+    if (id == leader->id || !counts || !node) continue;
+    const checkers::ReplicaState* replica = partition.replica(id);
+    if (!runs(*node) || replica == nullptr || replica->leader_epoch == LeaderEpoch(-1) ||
+        silent(leader->node, *node))
+      return lagging(partition, leader->node, *node);
+  }
+  return std::nullopt;
+}
+
 // The follower for which the leader's high watermark waits, if one takes unusually long.
 std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const {
   const checkers::ReplicaState* leader =
       partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
+  if (auto cause = absent_follower(partition)) return cause;
   const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
   std::optional<Cause> found, idle;  // an idle follower may only be waiting for the others
   for (const NodeId id : partition.replicas) {
@@ -360,8 +378,6 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
     const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
     if (id == leader->id || !counts || !node) continue;
-    if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
-      return lagging(partition, leader->node, *node);
     const bool behind =
         first < leader->entries.size() && replica->log_end < leader->entries[first].next;
     const bool stands = scene_.world.now() - replica->written > kUnusual;

@@ -33,6 +33,13 @@ Advice lowest(const Advice& each, std::int64_t partitions, std::vector<Advice> l
   return larger(limits[0].setting, limits[0].scope, limits[0].value, 1 << 20);
 }
 
+// Whether the records from this offset on may be too many for a fetch of `limit` bytes.
+bool may_fill(const replica::Partition* led, Offset from, std::int64_t limit) {
+  if (led == nullptr || from < led->log().log_start()) return true;
+  const Offset end = led->log_end();
+  return from < end && 2 * led->log().bytes_between(from, end, limit).value_or(limit) >= limit;
+}
+
 // The follower in the ISR with the shortest log.
 std::optional<NodeIndex> last_follower(const checkers::PartitionState& partition) {
   const checkers::ReplicaState* last = nullptr;
@@ -290,6 +297,12 @@ Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cau
   const NodeIndex broker = asked ? scene_.state.server_index(*asked).value_or(*leader) : *leader;
   if (auto full = full_window(*client, broker, Message::Direction::kResponse)) return *full;
   if (scene_.world.saturated(broker, *client)) return {Why::kBandwidth, broker};
+  const ConsumerConfig& own = *consumer_config(*client);
+  const std::int64_t in_all = std::min(own.fetch_max_bytes, config_of(broker).fetch_max_bytes);
+  if (!may_fill(checkers::partition_at(scene_.world, ref, *leader),
+                history_.partitions().at(ref).readings.at(id).next,
+                std::min(own.max_partition_fetch_bytes, in_all / behind.partitions)))
+    return cause;
   return {Why::kFetchSize, broker,
           lowest(configured("max.partition.fetch.bytes", *client), behind.partitions,
                  {configured("fetch.max.bytes", *client), configured("fetch.max.bytes", broker)})};

@@ -444,6 +444,21 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
   }
 }
 
+// The history learns only later for which partitions records have waited for memory.
+void CauseLog::look_at_full_buffers(const history::History& history, const Blame& blame,
+                                    Instant now) {
+  for (history::WriterId id = 0; id < history.writers().size(); ++id) {
+    const history::Writer& writer = history.writers()[id];
+    const NodeIndex client(writer.client);
+    if (!blame.is_full(client)) continue;
+    for (const PartitionRef ref : history.partitions_of(writer.topic)) {
+      const Party party{Party::Kind::kWriter, id, ref};
+      const std::vector<Phase>* known = seen_.find(party);
+      if (known == nullptr || known->back().to < now) add(party, blame.of_buffer(client, ref), now);
+    }
+  }
+}
+
 void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* real) {
   using Kind = Party::Kind;
   const Instant now = scene.world.now();
@@ -463,14 +478,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       add({Kind::kWriter, writer, ref}, blame.or_setback(client, blame.of_write(writer, ref)), now);
     }
   }
-  // The history learns only later for which partitions records have waited for memory.
-  for (const history::Writer& writer : history.writers()) {
-    const Party party{Kind::kBuffer, writer.client};
-    const Cause cause = blame.of_buffer(NodeIndex(writer.client));
-    const std::vector<Phase>* known = seen_.find(party);
-    if (cause.why != Why::kUnknown || (known != nullptr && known->back().cause != cause))
-      add(party, cause, now);
-  }
+  look_at_full_buffers(history, blame, now);
   for (const PartitionRef ref : history.waiting_partitions()) {
     const history::Partition& partition = history.partitions().at(ref);
     for (const auto& [reader, reading] : partition.readings) {

@@ -27,7 +27,6 @@ class CauseLog {
       kTransaction,
       kLeader,
       kProducerId,
-      kBuffer,
       kPartition,   // for real producers that have not written to it yet
       kBacklog,     // a reader that is behind, whether it makes progress or not
       kReplication  // the same for a partition's followers
@@ -68,6 +67,7 @@ class CauseLog {
   void on_lost(const Scene& scene, const world::LostMessage& lost);
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
   void look_at_all_writers(const Scene& scene, const history::History& history, const Blame& blame);
+  void look_at_full_buffers(const history::History& history, const Blame& blame, Instant now);
   void add(const Party& party, const Cause& found, Instant now);
 
   struct Member {

@@ -66,6 +66,12 @@ class Links {
     const Link& link = links_[found->second];
     return link.bytes_per_second > 0 && link.busy_until + link.last_wire_time / 3 > now;
   }
+  // The mean, with the faults that delay all messages.
+  [[nodiscard]] Duration round_trip(std::uint32_t a, std::uint32_t b) const {
+    const auto there = index_.find({a, b}), back = index_.find({b, a});
+    if (there == index_.end() || back == index_.end()) return {};
+    return distance(there->second) + distance(back->second);
+  }
   // With the delays of the faults that have not ended.
   [[nodiscard]] Instant arrival(const Hindrance& hindrance) const {
     Instant out = hindrance.unhindered;

@@ -133,6 +133,9 @@ class World {
   [[nodiscard]] bool lossy(NodeIndex a, NodeIndex b) const {
     return network_.links().lossy_between(a.value(), b.value());
   }
+  [[nodiscard]] Duration round_trip(NodeIndex a, NodeIndex b) const {
+    return network_.links().round_trip(a.value(), b.value());
+  }
   [[nodiscard]] bool saturated(NodeIndex from, NodeIndex to) const {
     return network_.links().saturated(from.value(), to.value(), now_);
   }
