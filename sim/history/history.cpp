@@ -287,6 +287,11 @@ void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
   reading.backlog.clear();
 }
 
+void History::handed_over(ReaderId reader, PartitionRef ref, Instant at) {
+  measure_oldest(partition_at(ref).readings[reader], at);
+  unassigned(reader, ref, at);
+}
+
 void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];

@@ -292,6 +292,8 @@ class History {
   // The same by name, also for a topic that is created later.
   void assigned(ReaderId reader, const TopicPartition& partition, Instant now);
   void unassigned(ReaderId reader, PartitionRef ref, Instant now);
+  // The same, and its records have waited until another reader took them over.
+  void handed_over(ReaderId reader, PartitionRef ref, Instant at);
   // `why` is the reason if it passes records.
   void positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now);
   struct Delivery {

@@ -414,7 +414,7 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
   const Skip why = reason_for(id, ref, to, hint);
   const bool anew = !reader.joins && new_line && hint.committed != to && why != Skip::kRecreated &&
                     hint.error != protocol::ErrorCode::kOffsetOutOfRange;
-  if (first || anew) starts_[{id, ref}] = why;
+  if (first || anew) starts_[{id, ref}] = {why, hint.group};
   if (const auto& sought = sought_groups_[client.node];
       first && reader.joins && why == Skip::kNoCommittedOffset && sought.contains(reader.group) &&
       std::max(sought.at(reader.group), connected_since_.at(client.node)) <

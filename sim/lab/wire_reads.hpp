@@ -216,7 +216,11 @@ class WireReads {
   };
   std::map<std::pair<std::string, PartitionRef>, EarlyCommit> beyond_end_;  // of those last ones
   // Why a reader last started where it did, in case that turns out to skip records of its group.
-  std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
+  struct Start {
+    history::Skip why;
+    std::string group;  // whose offset it had asked for
+  };
+  std::map<std::pair<history::ReaderId, PartitionRef>, Start> starts_;
   std::map<NodeIndex, std::map<PartitionRef, std::set<Offset>>> listed_;  // by ListOffsets
   std::map<std::pair<std::string, Uuid>, Instant> first_commits_;         // by group and topic
   // By group: what consumers with assign() have read for it since it last had a member.

@@ -163,7 +163,7 @@ void WireReads::cover_predecessors(history::ReaderId reader, PartitionRef ref, O
     if (id == reader) return;
     const history::Reading& reading = partition.readings.at(id);
     if (!reading.committed && starts_.contains({id, ref}))
-      history().owed(id, ref, {from, std::min(start, to), starts_.at({id, ref})});
+      history().owed(id, ref, {from, std::min(start, to), starts_.at({id, ref}).why});
     from = std::max(from, reading.reached);
   }
 }
@@ -180,18 +180,19 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
   const auto start = starts_.find({reader, ref});
   if (start != starts_.end() &&
       history().readers()[reader].reads_for_group(history().partitions().at(ref).topic))
-    history().owed(reader, ref, {from, offset, start->second});
+    history().owed(reader, ref, {from, offset, start->second.why});
 }
 
 // A consumer that works for its group and found no valid offset has passed records, whether it
 // commits for their partition or not.
 void WireReads::add_uncommitted_starts() {
   std::set<std::tuple<Offset, history::ReaderId, PartitionRef>> starts;
-  for (const auto& [key, why] : starts_) {
+  for (const auto& [key, start] : starts_) {
     const auto& [id, ref] = key;
     const history::Reader& reader = history().readers()[id];
     const history::Reading& reading = *history().reading(id, ref);
-    const bool reset = why != history::Skip::kSeek && why != history::Skip::kCommittedEarly;
+    const bool reset = start.group == reader.group && start.why != history::Skip::kSeek &&
+ start.why != history::Skip::kCommittedEarly;
     if (reset && !reader.joins && reader.reads_for_group(history().partitions().at(ref).topic) &&
         (!reading.committed || reading.last_commit < reading.last_position))
       starts.emplace(reading.last_position, id, ref);
@@ -209,7 +210,7 @@ void WireReads::take_over(const Commit& commit, history::ReaderId reader) {
     return;
   const auto connected =
       connected_since_.find(NodeIndex(history().readers()[reader].clients.front()));
-  history().unassigned(members, commit.partition,
+  history().handed_over(members, commit.partition,
                        connected == connected_since_.end()
                            ? own->wanted_at
                            : std::max(own->wanted_at, connected->second));

@@ -48,13 +48,19 @@ std::vector<Period> counted(const history::History& history, const std::string& 
 
 void UnsentWrites::requested(const Client& client, const Message& request) {
   if (!protocol::is<protocol::MetadataRequest>(request)) return;
-  const auto& topics = protocol::as<protocol::MetadataRequest>(request).topics;
-  if (!topics) return;
-  for (const auto& topic : *topics) {
+  const auto& metadata = protocol::as<protocol::MetadataRequest>(request);
+  if (!metadata.topics) return;
+  // Most producers allow a topic's creation, unlike admin clients and librdkafka's consumers.
+  const bool may_produce =
+      metadata.allow_auto_topic_creation || (only_produces(client) && !client.kafka_python);
+  for (const auto& topic : *metadata.topics) {
     if (!topic.name) continue;
     Interest& interest = interests_[client.node][*topic.name];
     interest.client = &client;
-    interest.asked = run_.world().now();
+    interest.named = run_.world().now();
+    if (!may_produce) continue;
+    interest.asked = interest.named;
+    interest.missed = run_.history().partitions_of(*topic.name).empty();
   }
 }
 
@@ -73,6 +79,7 @@ void UnsentWrites::sent(const Attempt& attempt) {
   Interest& interest = interests_[attempt.client->node][*attempt.topic];
   interest.client = attempt.client;
   interest.refused = false;
+  interest.missed = run_.history().partitions_of(*attempt.topic).empty();
   Interest::Partition& partition = interest.partitions[attempt.partition.partition];
   interest.wrote = partition.wrote = now;
   for (const Period& one : std::exchange(partition.unreached, {})) {
@@ -83,7 +90,7 @@ void UnsentWrites::sent(const Attempt& attempt) {
 bool UnsentWrites::asked_for(NodeIndex client, const std::string& topic, Instant since) const {
   const auto own = interests_.find(client);
   return own != interests_.end() && own->second.contains(topic) &&
-         own->second.at(topic).asked >= since;
+         own->second.at(topic).named >= since;
 }
 
 void UnsentWrites::extend(Periods& periods) const {
@@ -100,7 +107,7 @@ void UnsentWrites::look(NodeIndex client, Instant started,
     const bool has_work = interest.wrote >= started ? now - *interest.wrote <= kStillWriting
                                                     : interest.asked >= started;
     const std::vector<PartitionRef>& refs = run_.history().partitions_of(topic);
-    if (refs.empty() || interest.refused) {
+    if (refs.empty() ? interest.missed : interest.refused) {
       Periods& periods = interest.without_topic;
       if (has_work || (!periods.empty() && periods.back().to >= started &&
                        now - periods.back().to <= history::kStall))
@@ -116,7 +123,7 @@ void UnsentWrites::look(NodeIndex client, Instant started,
 
 // A client that has never written to the topic is taken for a producer only while it keeps asking.
 Duration UnsentWrites::doubt_of(const std::string& topic, const Interest& interest) const {
-  if (!interest.wrote && !only_produces(*interest.client)) return {};
+  if (!interest.wrote && !(interest.asked && only_produces(*interest.client))) return {};
   const history::History& history = run_.history();
   const Instant now = run_.world().now(), until = interest.wrote ? now : *interest.asked;
   const Periods known = counted(
@@ -150,11 +157,14 @@ void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
       if (const auto writer = run_.history().find_writer(client.value(), topic))
         evidence.doubtful_latencies[*writer] =
             std::max(evidence.doubtful_latencies[*writer], doubt);
+      const std::string id = run::client_name(run_, client.value());
       evidence.remarks.push_back(printable(fmt::format(
-          "{} had no leader of {} to write to for {} s that no wait includes; {} may have "
-          "held records back or given them up",
-          run::client_name(run_, client.value()), topic, in_seconds(doubt, 1),
-          interest.wrote ? "it" : "if it is a producer, it")));
+          "{} had no leader of {} to write to for {} s that no wait includes; {} may have held "
+          "records back or given them up{}",
+          id, topic, in_seconds(doubt, 1), interest.wrote ? "it" : "if it is a producer, it",
+          only_produces(*interest.client)
+              ? ""
+              : ", unless a consumer or admin client with its client.id was asking")));
     }
   }
 }

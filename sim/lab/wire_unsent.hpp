@@ -38,7 +38,9 @@ class UnsentWrites {
   // One client's dealings with one topic.
   struct Interest {
     const Client* client = nullptr;
-    std::optional<Instant> asked = {}, wrote = {};  // last
+    // When it last named the topic in any Metadata request, in one like a producer's, and in Produce.
+    std::optional<Instant> named = {}, asked = {}, wrote = {};
+    bool missed = false;   // the topic did not exist at the last of its requests like a producer's
     bool refused = false;  // its last Metadata response had an error although the topic exists
     Periods without_topic = {};
     struct Partition {

@@ -346,23 +346,20 @@ std::optional<Cause> Blame::gives_up_early(const Request& request) const {
       timeouts.connecting ? usual.socket_connection_setup_timeout_max_ms
                           : usual.request_timeout_ms};
   if (advice.value * 10 > advice.other) return std::nullopt;
-  // Over such a link a patient client would stall, too.
-  const auto stalls = [this](NodeIndex a, NodeIndex b) {
-    return scene_.world.round_trip(a, b) > history::kStall;
-  };
   // A bootstrap address may be any broker's.
   const std::optional<NodeIndex> peer = scene_.state.server_index(timeouts.peer);
   for (const NodeIndex broker : scene_.driver.roster().brokers) {
     if (peer.value_or(broker) == broker && (!runs(broker) || silent(client, broker)))
       return silent(client, broker);
   }
-  if (peer && !timeouts.connecting && stalls(client, *peer)) return Cause{Why::kSlowNetwork, peer};
   std::vector<const PartitionState*> needed;
   if (request.replicated) needed.push_back(request.partition);
   for (const auto& [ref, uid] : node->oldest_records()) needed.push_back(scene_.state.find(ref));
   for (const PartitionState* partition : needed) {
     std::optional<Cause> trouble = timeouts.connecting ? std::nullopt : unwritable(partition);
-    if (!trouble || (trouble->why == Why::kSlowNetwork && !stalls(*trouble->node, *trouble->peer)))
+    // The high watermark moves once per round trip, so a longer one stalls any client.
+    if (!trouble || (trouble->why == Why::kSlowNetwork &&
+                     scene_.world.round_trip(*trouble->node, *trouble->peer) <= history::kStall))
       continue;
     if (partition == request.partition) trouble->via.reset();
     return trouble;

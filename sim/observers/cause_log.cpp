@@ -444,9 +444,13 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
   }
 }
 
-// The history learns only later for which partitions records have waited for memory.
+// The history learns only later for which partitions records have waited for memory. So this looks
+// at all of them, and less often the more there are.
 void CauseLog::look_at_full_buffers(const history::History& history, const Blame& blame,
                                     Instant now) {
+  constexpr Duration kPausePerPartition = microseconds(100);
+  if (now < next_buffers_) return;
+  next_buffers_ = now;
   for (history::WriterId id = 0; id < history.writers().size(); ++id) {
     const history::Writer& writer = history.writers()[id];
     const NodeIndex client(writer.client);
@@ -455,6 +459,7 @@ void CauseLog::look_at_full_buffers(const history::History& history, const Blame
       const Party party{Party::Kind::kWriter, id, ref};
       const std::vector<Phase>* known = seen_.find(party);
       if (known == nullptr || known->back().to < now) add(party, blame.of_buffer(client, ref), now);
+      next_buffers_ = next_buffers_ + kPausePerPartition;
     }
   }
 }

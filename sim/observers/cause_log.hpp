@@ -85,7 +85,7 @@ class CauseLog {
   std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;
   std::map<NodeIndex, Clues::Answer>
       producer_ids_;  // a real client's last response, after an error
-  Instant last_look_{0}, next_look_{0};
+  Instant last_look_{0}, next_look_{0}, next_buffers_{0};
 };
 
 // Whether it is a response of SASL with an error.

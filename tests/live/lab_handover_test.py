@@ -333,5 +333,25 @@ def test_records_wait_for_former_members_only_until_a_successor_assigns_them(del
         has(lab.judge(expect={'at most': limits}), verdict='pass', as_expected=False)
 
 
+def test_wait_before_a_handover_to_assign_counts():
+    with Lab() as lab:
+        half_read(lab, JOINS)
+        time.sleep(3)
+        turn(lab, 'second', STORED, 10)
+        has(lab.judge(expect={'at most': {'longest unread': '2s'}}),
+            verdict='pass', as_expected=False)
+
+
+def test_observer_of_another_group_with_the_same_client_id_skips_nothing():
+    with Lab() as lab:
+        half_read(lab)
+        observer = confluent_kafka.Consumer(config(
+            lab, 'first', group_id='tail', enable_auto_commit=False, auto_offset_reset='latest'))
+        observer.assign([confluent_kafka.TopicPartition('orders', 0)])
+        fetches_from(observer, 1)
+        observer.close()
+        has(lab.judge()['counts'], skipped=0, lag=10)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

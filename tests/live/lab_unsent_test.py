@@ -99,5 +99,24 @@ def test_clients_that_do_not_write_leave_no_doubt():
         check('billing had no leader' not in report and 'lost had no leader' not in report, report)
 
 
+def test_a_topic_that_is_deleted_after_its_last_write_leaves_no_doubt():
+    with Lab('--topic', 'orders', '--topic', 'other', *MANUAL) as lab:
+        shop = impatient(lab)
+        write(shop, PATIENCE_S, until_acknowledged=True)
+        lab.fault({'delete topic': 'orders'})
+        write(shop, 3, topic='other')
+        check('no leader of orders' not in lab.judge()['report'], 'a doubt')
+
+
+def test_a_consumer_with_its_client_id_waits_for_the_topic_of_a_later_producer():
+    with Lab('--topic', 'other') as lab:
+        early = member(lab, 'shop')
+        for _ in range(30):
+            early.poll(0.1)
+        place(lab, range(3))
+        report = lab.judge()['report']
+        check(NOTE not in report, report)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

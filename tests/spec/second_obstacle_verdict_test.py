@@ -62,6 +62,13 @@ class SecondObstacle(Case):
                          faults=[fault(5, 'latency', {'from': 'broker(2)', 'by': by}, 10)])
             self.assertEqual('request.timeout.ms' in settings(result), named, by)
 
+    def test_a_long_way_to_the_leader_stalls_only_an_impatient_client(self):
+        config = {'request.timeout.ms': 1000, 'acks': '1', 'enable.idempotence': False}
+        result = run('--explain', clients=[producer(rate='20/s', config=config)], duration='90s',
+                     faults=[fault(5, 'latency', {'from': 'clients', 'by': '600ms'}, 30)])
+        self.assertIn(('request.timeout.ms', True),
+                      [(one['setting'], one['effect']) for one in result['experiments']])
+
     def test_a_timeout_is_not_named_when_tcp_was_faster(self):
         config = {'request.timeout.ms': 2000, 'acks': '1', 'enable.idempotence': False}
         for seconds, least, most, setting in (1, 1, 2, ''), (1.5, 2, 3, 'request.timeout.ms'):
