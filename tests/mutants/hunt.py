@@ -58,6 +58,7 @@ def main() -> int:
     parser.add_argument("bugs", nargs="*", type=int, help="by default all in bugs.tsv")
     parser.add_argument("--seeds", type=int, default=8, help="of each chaos scenario")
     parser.add_argument("--at-least", type=int, default=0, help="fail if fewer bugs are caught")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="runs at a time")
     options = parser.parse_args()
     rows = [line.split("\t") for line in (HERE / "bugs.tsv").read_text("utf-8").splitlines()[1:]]
     changes = {int(row[0]): row[2] for row in rows}
@@ -66,7 +67,7 @@ def main() -> int:
         parser.error(f"bugs.tsv has no bug {min(unknown)}")
     jobs = [(scenario, seed) for seed in range(1, options.seeds + 1) for scenario in SCENARIOS]
     caught = 0
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(options.jobs) as pool:
         healthy = list(pool.map(lambda job: run(options.program, *job, 0), jobs))
         for one in healthy:
             if not one.as_expected:
