@@ -57,11 +57,12 @@ std::optional<Words> check_acquired(const group::ConsumerGroup& group, const std
   return std::nullopt;
 }
 
-// A member whose last response was lost repeats its previous epoch, and owns nothing new.
+// A member whose last response was lost repeats its previous epoch, and owns nothing new. That
+// does not hold for a static member that has left, whose epoch is negative.
 bool has_valid_epoch(const Exchange& e, const group::Reading& stored) {
   const MemberRequest request = member_requests(*e.request.frame.body).front();
   return request.epoch == stored.epoch ||
-         (request.epoch == stored.previous_epoch && request.owned &&
+         (request.epoch == stored.previous_epoch && request.epoch < stored.epoch && request.owned &&
           std::ranges::includes(stored.assigned, *request.owned));
 }
 

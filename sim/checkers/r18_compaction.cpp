@@ -362,7 +362,9 @@ class Compaction final : public CheckerOf<Compaction> {
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
       gone_[{one.partition, *record.key}].insert(offset);
-      deletions_[{at.node, one.partition}][*record.key] = offset;
+      // As in Kafka, a tombstone below the log start removes no value, and a crash may lower that.
+      if (offset >= highest_start(state, at.node, log))
+        deletions_[{at.node, one.partition}][*record.key] = offset;
       // Clocks go a little wrong.
       const std::int64_t least_ms = kept_ms - kept_ms / 50;
       if (age.whole_ms() >= least_ms) continue;
