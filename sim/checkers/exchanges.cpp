@@ -1,5 +1,9 @@
 #include "sim/checkers/exchanges.hpp"
 
+#include <algorithm>
+#include <bit>
+#include <cstdlib>
+
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
@@ -26,6 +30,25 @@ const Received* followed_request(const ClusterState& state, const world::World& 
     if (!fuzzed) return nullptr;
   }
   return message.direction() == Message::Direction::kRequest ? received : nullptr;
+}
+
+// Kafka's choice, by Java's hash of the UTF-16 text. Text that is not UTF-8 is left to the engine.
+PartitionIndex home_index(const std::string& key, std::int32_t count) {
+  std::uint32_t hash = 0, point = 0;
+  int missing = 0;  // bytes of the present character
+  for (const char one : key) {
+    const auto byte = static_cast<std::uint8_t>(one);
+    const int ones = std::countl_one(byte);
+    if (ones > 4 || (ones == 1) != (missing > 0)) return coordinator::partition_for(key, count);
+    point = (ones == 1 ? point * 64 : 0) + (byte & (0x7fU >> ones));
+    missing = ones == 1 ? missing - 1 : std::max(ones - 1, 0);
+    if (missing > 0) continue;
+    if (point > 0xffff) hash = hash * 31 + 0xd7c0 + point / 1024, point = 0xdc00 + point % 1024;
+    hash = hash * 31 + point;
+  }
+  if (missing > 0) return coordinator::partition_for(key, count);
+  return PartitionIndex(hash == 0x80000000U ? 0
+                                            : std::abs(static_cast<std::int32_t>(hash)) % count);
 }
 
 }  // namespace
@@ -66,7 +89,7 @@ const replica::Partition* ServerStep::home(std::string_view topic, const std::st
   const metadata::ImageRef image = server.image();
   const metadata::Topic* found = image == nullptr ? nullptr : image->topic(std::string(topic));
   const auto count = found == nullptr ? 0 : static_cast<std::int32_t>(found->partitions.size());
-  return count == 0 ? nullptr : replica({found->id, coordinator::partition_for(key, count)});
+  return count == 0 ? nullptr : replica({found->id, home_index(key, count)});
 }
 
 const LogPosition* Exchange::position_on_arrival(const replica::Partition* of) const {

@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/note_group.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/group/coordinator.hpp"
@@ -85,10 +86,12 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
  public:
   [[nodiscard]] Property property() const override { return kGroupAnswersCommitted; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::GroupCoordinatorLoaded, note::GroupCoordinatorUnloaded>();
+    return NoteSet::of<note::GroupCoordinatorLoaded, note::GroupCoordinatorUnloaded,
+                       note::MetadataApplied>();
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
+    if (note.is<note::MetadataApplied>()) return;
     if (const auto* unloaded = note.get_if<note::GroupCoordinatorUnloaded>()) {
       logs_.erase({at.node, unloaded->partition});
       return;
@@ -99,6 +102,7 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
     const std::optional<ServerStep> step = ServerStep::of(state, world, at);
+    if (step && step->server.groups() != nullptr) check_deleted_topics(*step, findings);
     for (const PartitionRef home : std::exchange(loaded_, {})) {
       if (step && step->replica(home) != nullptr)
         check_loaded(*step, *step->replica(home), findings);
@@ -125,6 +129,23 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
         if (group.error_code == ErrorCode::kNone)
           check_fetch(e, group.group_id, group.topics, findings);
       }
+    }
+  }
+  void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
+    const std::optional<Uuid> topic = step.state.groups().offsets_topic();
+    if (step.server.groups() == nullptr || !topic) return;
+    for (const auto& [index, shard] : step.server.groups()->shards()) {
+      const replica::Partition* home = step.replica({*topic, index});
+      if (home == nullptr || home->leader() == nullptr || !home->leader_epoch()) continue;
+      // Fuzzers overwrite most offsets before anybody fetches them.
+      if (step.state.has_fuzzers()) check_loaded(step, *home, findings);
+      // A read or write in a former leader epoch is refused, until the partition moves again.
+      if (*home->leader_epoch() <= shard.epoch()) continue;
+      report(
+          findings, step.at,
+          {fmt::format("the coordinator of {} is in a former leader epoch", name_of(home->ref())),
+           fmt::format("epoch {}", home->leader_epoch()->value()),
+           fmt::format("epoch {}", shard.epoch().value())});
     }
   }
 
@@ -201,9 +222,11 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     return bytes <= config.max_message_bytes && bytes <= config.segment_bytes;
   }
 
-  static bool has_offsets(const Exchange& e, const std::string& group) {
+  static bool is_there(const Exchange& e, const std::string& group) {
     const group::Shard* shard = shard_of(e, group);
-    const auto* offsets = shard == nullptr ? nullptr : shard->offsets().of(group);
+    if (shard == nullptr) return false;
+    if (shard->groups().contains(group) || shard->consumers().contains(group)) return true;
+    const auto* offsets = shard->offsets().of(group);
     return offsets != nullptr && std::ranges::any_of(*offsets, [](const auto& one) {
              return one.second.latest != nullptr;
            });
@@ -213,7 +236,7 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     if (e.response == nullptr) {
       for (const std::string& group : e.asked<protocol::DeleteGroupsRequest>().groups_names) {
         check_committed(e, group, "DeleteGroups", false, findings);
-        if (has_offsets(e, group)) not_deleted_.emplace(e.request.arrived, group);
+        if (is_there(e, group)) not_deleted_.emplace(e.request.arrived, group);
       }
       return;
     }
@@ -227,12 +250,49 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
                             told.group_id),
                 "NOT_COORDINATOR", "no error"});
       const bool remain = not_deleted_.erase({e.request.arrived, told.group_id}) > 0 ||
-                          (e.is_immediate() && has_offsets(e, told.group_id));
+                          (e.is_immediate() && is_there(e, told.group_id));
       if (remain && acknowledges(told))
         report(findings, e.at,
-               {fmt::format("group {} was deleted without all of its offsets", told.group_id),
-                "a tombstone for each offset", "an offset that remains"});
+               {fmt::format("group {} outlived its acknowledged deletion", told.group_id),
+                "tombstones for the group and each offset", "a group or an offset that remains"});
     }
+  }
+
+  // Kafka makes one attempt, in the partitions that are loaded and can be written.
+  void check_deleted_topics(const ServerStep& step, Findings& findings) {
+    const metadata::ImageRef now = step.server.image();
+    const metadata::ImageRef before = std::exchange(images_[step.at.node], now);
+    if (!before || !now || before->topic_names().same_object(now->topic_names()) ||
+        !loaded_.empty())
+      return;
+    for (const auto& [index, shard] : step.server.groups()->shards()) {
+      for (const auto& [group, offsets] : shard.offsets().all()) {
+        const replica::Partition* home = step.home(coordinator::kOffsetsTopic, group);
+        if (shard.loading() || home == nullptr || !takes_tombstones(*home, *before, offsets.size()))
+          continue;
+        for (const auto& [partition, entry] : offsets) {
+          const metadata::Topic* topic = before->topic(partition.topic);
+          // Pending offsets go when the tombstone is committed.
+          const bool kept = entry.latest != nullptr ||
+                            (entry.pending > 0 && entry.latest_at < home->high_watermark());
+          if (topic == nullptr || now->topic(topic->id) != nullptr || !kept) continue;
+          return tell(kGroupAnswersCommitted, step, home->ref(), findings,
+                      {fmt::format("group {} kept an offset of a deleted topic", group),
+                       "a tombstone for " + to_string(partition), "an offset that remains"});
+        }
+      }
+    }
+  }
+  static bool takes_tombstones(const replica::Partition& home, const metadata::Image& before,
+                               std::size_t count) {
+    constexpr std::size_t kTombstoneBytesMax = 1000;
+    const metadata::Partition* then = before.partition(home.ref());
+    const log::Config& config = *home.log().identity().config;
+    return then != nullptr && home.leader() != nullptr &&
+           then->partition_epoch == home.partition_epoch() &&
+           std::ssize(home.committed_isr()) >= home.effective_min_isr() &&
+           std::cmp_less(count * kTombstoneBytesMax,
+                         std::min<std::int64_t>(config.max_message_bytes, config.segment_bytes));
   }
 
   static std::string text_of(std::int64_t offset, std::int32_t epoch, std::string_view metadata) {
@@ -261,12 +321,18 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
         std::string expected = text_of(log->find({group, partition})),
                     seen = text_of(entry.committed.get());
         if (expected == seen) continue;
-        return tell(
-            kGroupAnswersCommitted, step, home.ref(), findings,
-            {fmt::format("the loaded offset of group {} in {} differs from the committed log",
-                         group, to_string(partition)),
-             std::move(expected), std::move(seen)});
+        return tell(kGroupAnswersCommitted, step, home.ref(), findings,
+                    {fmt::format("the offset of group {} in {} differs from the committed log",
+                                 group, to_string(partition)),
+                     std::move(expected), std::move(seen)});
       }
+    }
+    for (const auto& [key, value] : log->stable) {
+      const auto* offsets = shard->second.offsets().of(key.first);
+      if (!value || (offsets != nullptr && offsets->contains(key.second))) continue;
+      return tell(kGroupAnswersCommitted, step, home.ref(), findings,
+                  {fmt::format("group {} lacks its offset in {}", key.first, to_string(key.second)),
+                   text_of(&*value), "no offset"});
     }
   }
 
@@ -325,8 +391,9 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
 
   std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedOffsets>> logs_;
-  std::vector<PartitionRef> loaded_;  // in this event
-  // Groups that still had offsets after the event in which a DeleteGroups arrived.
+  std::map<NodeIndex, metadata::ImageRef> images_;  // of each coordinator, before this event
+  std::vector<PartitionRef> loaded_;                // in this event
+  // Groups that were still there after the event in which a DeleteGroups arrived.
   std::set<std::pair<std::uint64_t, std::string>> not_deleted_;
 };
 

@@ -11,6 +11,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
+#include "engine/protocol/messages/leave_group.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/topic_lists.hpp"
 #include "engine/replica/partition.hpp"
@@ -46,8 +47,12 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (api != protocol::ApiKey::kJoinGroup && api != protocol::ApiKey::kConsumerGroupHeartbeat)
       return;
     const server::ServerNode* server = server_at(world, event.node);
-    if (server != nullptr && server->has_queued_requests(received->connection))
-      coordinators_[event.node].steps.request_queued(received->connection);
+    if (server == nullptr || !server->has_queued_requests(received->connection)) return;
+    Known& known = coordinators_[event.node];
+    known.steps.request_queued(received->connection);
+    if (api == protocol::ApiKey::kJoinGroup)
+      queued_joins_.insert(
+          protocol::as<protocol::JoinGroupRequest>(*received->frame.body).group_id);
   }
   void on_exchange(const Exchange& e, Findings& findings) override {
     using namespace protocol;
@@ -64,6 +69,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         report(findings, e.at, *std::move(wrong));
       if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
         check_join(e, findings);
+      check_leader(e, findings);
     } else if (api == ApiKey::kConsumerGroupHeartbeat) {
       check_step(e, findings);
       if (answered_at_once && acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response))) {
@@ -74,6 +80,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       check_sender<HeartbeatResponse>(e, &HeartbeatRequest::generation_id, findings);
       if (answered_at_once && acknowledges(as<HeartbeatResponse>(*e.response)))
         check_coordinates(e, findings);
+    } else if (api == ApiKey::kLeaveGroup) {
+      check_leave(e, findings);
     } else if (api == ApiKey::kSyncGroup) {
       check_sender<SyncGroupResponse>(e, &SyncGroupRequest::generation_id, findings);
     } else if (api == ApiKey::kOffsetCommit) {
@@ -149,6 +157,12 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   using Revocations =
       std::map<std::pair<group::GroupNumber, group::ConsumerMember::Number>, Revocation>;
   using MemberIds = std::set<std::pair<std::string, std::string>>;  // by group and member id
+  struct Joins {
+    group::GroupNumber number;
+    std::int32_t generation = -1;  // the last one that began
+    std::size_t size = 0;          // its members
+    std::set<std::string> names;   // member ids and instance ids in JoinGroups since
+  };
   struct Known {
     Revocations revocations = {};      // at the coordinator's last audit
     Sizes sizes = {};                  // the same
@@ -156,6 +170,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     MemberIds joined_as_dynamic = {};  // perhaps with the id of a static member that has left
     std::set<GroupRef> targets_checked = {};      // since then
     std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
+    std::map<std::string, Joins> joins = {};      // by group
     MemberSteps steps;
   };
 
@@ -316,6 +331,52 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
             "a rebalance with the new subscription", "the member's former subscription"});
   }
 
+  // An absent static member stays in its group, but cannot assign the partitions.
+  void check_leader(const Exchange& e, Findings& findings) {
+    const auto& request = e.asked<protocol::JoinGroupRequest>();
+    const group::Shard* shard = shard_of(e, request.group_id);
+    if (shard == nullptr || !shard->groups().contains(request.group_id)) return;
+    const group::Group& group = shard->groups().at(request.group_id);
+    Joins& joins = coordinators_[e.at.node].joins[request.group_id];
+    if (e.response == nullptr) {
+      joins.names.insert(request.member_id);
+      if (request.group_instance_id) joins.names.insert(*request.group_instance_id);
+      return;
+    }
+    const auto& told = protocol::as<protocol::JoinGroupResponse>(*e.response);
+    if (!acknowledges(told) || group.state() != group::Group::State::kCompletingRebalance ||
+        told.generation_id != group.generation() ||
+        (joins.number == group.number() && joins.generation == told.generation_id))
+      return;
+    const Joins before =
+        std::exchange(joins, {group.number(), told.generation_id, group.members().size(), {}});
+    const auto leader = group.members().find(told.leader);
+    if (!leader || before.number != group.number() || before.generation < 0 ||
+        queued_joins_.contains(request.group_id))
+      return;
+    const std::optional<std::string>& instance = group.members().at(*leader).instance_id;
+    if (instance && !before.names.contains(*instance) && !before.names.contains(told.leader))
+      report(findings, e.at,
+             {fmt::format("group {} began a generation with an absent leader", group.id()),
+              "a leader that has sent JoinGroup", "the static member " + *instance});
+  }
+
+  void check_leave(const Exchange& e, Findings& findings) {
+    using State = group::Group::State;
+    const std::string& id = e.asked<protocol::LeaveGroupRequest>().group_id;
+    const group::Shard* shard = shard_of(e, id);
+    if (shard == nullptr || !shard->groups().contains(id)) return;
+    const group::Group& group = shard->groups().at(id);
+    const Joins& began = coordinators_[e.at.node].joins[id];
+    if ((group.state() == State::kStable || group.state() == State::kCompletingRebalance) &&
+        began.number == group.number() && began.generation == group.generation() &&
+        began.size > group.members().size())
+      report(findings, e.at,
+             {fmt::format("a member left group {} without a rebalance", id),
+              fmt::format("{} members in generation {}", began.size, began.generation),
+              fmt::format("{} members", group.members().size())});
+  }
+
   void check_subscription(const Exchange& e, Findings& findings) const {
     const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
     const group::ConsumerGroup* group = group_with_member(e, request);
@@ -381,23 +442,30 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (group == nullptr) return true;
     const group::Reading& reading = group->members().at(request.member_id).reading;
     if constexpr (requires { request.topics; }) {
-      if (generation < reading.epoch) return !owns_any(e, reading, request.topics, generation);
+      if (generation < reading.epoch) return !owns_all(e, reading, request.topics, generation);
     }
     return generation != reading.epoch;
   }
-  static bool owns_any(const Exchange& e, const group::Reading& reading, const auto& topics,
+  // It owns one of the partitions, and each that is not refused on its own account.
+  static bool owns_all(const Exchange& e, const group::Reading& reading, const auto& topics,
                        std::int32_t since) {
+    bool any = false;
     for (const auto& topic : topics) {
-      const metadata::Topic* named = e.server.image()->topic(topic.name);
-      Uuid id = protocol::id_in(topic);
-      if (id.is_zero() && named != nullptr) id = named->id;
+      const Uuid id = protocol::id_in(topic);
+      const metadata::Topic* named =
+          id.is_zero() ? e.server.image()->topic(topic.name) : e.server.image()->topic(id);
       for (const auto& one : topic.partitions) {
-        if (reading.assignment_epoch({id, PartitionIndex(one.partition_index)})
-                .value_or(INT32_MAX) <= since)
-          return true;
+        const PartitionRef ref{named == nullptr ? id : named->id,
+                               PartitionIndex(one.partition_index)};
+        const bool owned = reading.assignment_epoch(ref).value_or(INT32_MAX) <= since;
+        const bool valid = named != nullptr && one.partition_index >= 0 &&
+                           one.partition_index < std::ssize(named->partitions) &&
+                           one.committed_metadata.value_or("").empty();
+        if (valid && !owned) return false;
+        any = any || owned;
       }
     }
-    return false;
+    return any;
   }
   // A replaced static member rejoins after UNKNOWN_MEMBER_ID, and then replaces its successor.
   void check_fenced(const Exchange& e, const auto& request, protocol::ErrorCode error,
@@ -435,6 +503,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   }
 
   std::map<NodeIndex, Known> coordinators_;
+  std::set<std::string> queued_joins_;  // groups with a JoinGroup that no exchange shows
 };
 
 }  // namespace

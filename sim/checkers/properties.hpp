@@ -98,14 +98,16 @@ inline constexpr Property kProducerState{
 inline constexpr Property kResponsesMatchLog{
     "R25", "responses match the log",
     "A broker's responses to ListOffsets, OffsetForLeaderEpoch, DeleteRecords and WriteTxnMarkers, "
-    "and to a fuzzer's Produce and Fetch, agree with its log."};
+    "and to a fuzzer's Produce and Fetch, agree with its log. "
+    "A fuzzer's batch is accepted in sequence and only so, and a segment without timestamps ages "
+    "from its last append."};
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap or damaged batch, its indexes and leader epochs agree with their batches, "
     "and it uses its topic's current configs, also to sync and to roll. Its files end with its "
     "last "
     "batch, which has the same CRC on all replicas. Its checkpoints of epochs and of the cleaner "
-    "are true, and recovery leaves no file of a removed segment."};
+    "are true, and neither recovery nor a truncation leaves a file of a removed segment."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases. A "
@@ -186,14 +188,16 @@ inline constexpr Property kOffsetsExpireByRule{
     "G10", "offsets expire only when Kafka's rules allow",
     "No offset expires while a member subscribes to its topic, while a classic group rebalances, "
     "or while a transaction has a pending offset for its partition. OffsetDelete spares subscribed "
-    "topics, too."};
+    "topics, too. "
+    "A commit renews the retention before it is replicated."};
 
 inline constexpr Property kGroupAnswersCommitted{
     "G11", "a group coordinator answers from its committed log",
     "A coordinator acknowledges a commit, a deletion or a KIP-848 heartbeat only when its records "
     "are committed. OffsetFetch returns the offsets of the committed log, and no unstable one "
     "where that is asked for. A commit whose write fails can be retried, and a deleted group has "
-    "no offsets. Each offset is stored with the time of its commit."};
+    "no offsets. Each offset is stored with the time of its commit. "
+    "A topic's offsets go with it, and a coordinator follows its partition's leader epoch."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "
@@ -201,7 +205,8 @@ inline constexpr Property kMembershipFollowed{
     "members. A KIP-848 member is sent each change of its assignment, and keeps its instance id, "
     "its assignment epochs and the partitions that it reports. It gets none that another member "
     "still has. Each member can time out. A classic member may commit until its group completes a "
-    "rebalance, which it does once all have joined."};
+    "rebalance, which it does once all have joined. "
+    "The leader of a new generation is a member that has joined."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "
@@ -227,7 +232,8 @@ inline constexpr Property kTransactionStates{
     "T7", "a transaction coordinator follows its log",
     "A coordinator's state and responses agree with its committed log, whose records follow "
     "Kafka's state machine. It aborts a transaction only in a new epoch. It does so soon after "
-    "its timeout, and not before. It sends each marker until it is written."};
+    "its timeout, and not before. It sends each marker until it is written. "
+    "A verification adds no partition."};
 inline constexpr Property kQuorumLeaderKnown{
     "L1", "the quorum finds a leader",
     "Soon after the last fault, the metadata quorum has a leader that every running server knows."};

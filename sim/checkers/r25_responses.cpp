@@ -27,12 +27,13 @@
 namespace logarium::checkers {
 namespace {
 
-// One partition of a successful response, whose log has only grown since the request arrived.
+// One partition of a response, whose log has only grown since the request arrived.
 struct AnsweredPartition {
   const Exchange& exchange;
   const log::Log& log;
   const LogPosition& then;
   Findings& findings;
+  std::int64_t arrived_ms = 0;  // of a Produce, on the broker's clock
 
   bool read(Offset from, Offset to, const std::function<bool(const protocol::Batch&)>& take) const {
     return read_log(exchange.world.files(exchange.at.node), log, from, to, take);
@@ -150,6 +151,67 @@ std::vector<std::optional<std::string>> content_of(const protocol::Batch& batch)
   return out;
 }
 
+// The last batch of the producer shortly before `end`, in a part of the log that is not compacted.
+std::optional<protocol::Batch> previous_batch(const AnsweredPartition& p, ProducerId producer,
+                                              Offset end) {
+  constexpr std::int64_t kOffsetsMax = 64;
+  const Offset from =
+      std::max({Offset(end.value() - kOffsetsMax), p.then.start,
+                p.exchange.state.find(p.log.identity().partition)->compacted_below});
+  std::optional<protocol::Batch> last;
+  if (producer.value() < 0) return last;
+  for (const protocol::Batch& stored : p.batches(from, kOffsetsMax)) {
+    if (stored.producer_id == producer && stored.base_offset < end) last = stored;
+  }
+  return last;
+}
+
+// Whether the batch has the next sequence, which wraps to 0, or begins a newer epoch with 0.
+bool continues(const protocol::Batch& last, const protocol::Batch& next) {
+  if (next.producer_epoch != last.producer_epoch)
+    return next.producer_epoch > last.producer_epoch && next.base_sequence.value() == 0;
+  const std::int64_t end = std::int64_t{last.base_sequence.value()} + last.last_offset_delta + 1;
+  return next.base_sequence.value() == end % (std::int64_t{1} << 31);
+}
+
+// A producer cannot recover from this error without risking duplicates. In a transaction it may
+// also mean that the leader has forgotten the producer.
+void check_out_of_order(const AnsweredPartition& p,
+                        const protocol::ProduceRequest::PartitionProduceData& asked) {
+  if (!p.exchange.is_immediate() || !asked.records || asked.records->size() != 1 ||
+      asked.records->front().is_transactional() || p.log.log_end() != p.log.pending_end())
+    return;
+  const protocol::Batch& sent = asked.records->front();
+  const auto last = previous_batch(p, sent.producer_id, p.log.log_end());
+  if (last && !last->is_transactional() && continues(*last, sent))
+    p.wrong("Produce",
+            fmt::format("success for {} after {}", batch_identity_text(sent),
+                        batch_identity_text(*last)),
+            "OUT_OF_ORDER_SEQUENCE_NUMBER");
+}
+
+// Retention ages a segment without timestamps from its last append, as Kafka does by its file.
+void check_age(const AnsweredPartition& p, Offset appended) {
+  const log::Segment& segment = p.log.segments()[p.log.segments().find(appended)];
+  const std::int64_t least_ms = std::min(p.arrived_ms, p.exchange.at.clocks.wall.unix_ms());
+  if (segment.max_timestamp_ms < 0 && segment.newest_ms() < least_ms)
+    p.wrong("Produce without timestamps", fmt::format("a segment that ages from {}", least_ms),
+            fmt::format("from {}", segment.newest_ms()));
+}
+
+void check_in_order(const AnsweredPartition& p, const protocol::Batch& stored) {
+  const Exchange& e = p.exchange;
+  const auto last = previous_batch(p, stored.producer_id, stored.base_offset);
+  if (!last || (last->is_control() && last->producer_epoch == stored.producer_epoch) ||
+      continues(*last, stored) ||
+      e.state.producer_expiry().may_have_expired(e.world, e.at, last->max_timestamp))
+    return;
+  p.wrong("Produce",
+          fmt::format("an error for {} after {}", batch_identity_text(stored),
+                      batch_identity_text(*last)),
+          "success");
+}
+
 void check_answer(const AnsweredPartition& p,
                   const protocol::ProduceRequest::PartitionProduceData& asked,
                   const protocol::ProduceResponse::PartitionProduceResponse& told) {
@@ -162,9 +224,10 @@ void check_answer(const AnsweredPartition& p,
     const protocol::Batch& sent = asked.records->front();
     if (stored.base_offset == base && batch_identity_text(stored) == batch_identity_text(sent)) {
       // The response to a repeated sequence names the first batch, whatever its content.
-      if (sent.producer_id.value() < 0 && content_of(stored) != content_of(sent))
+      if (sent.producer_id.value() >= 0) return check_in_order(p, stored);
+      if (content_of(stored) != content_of(sent))
         p.wrong("Produce", "the keys, values and headers that were sent", "other ones");
-      return;
+      return check_age(p, base);
     }
     p.wrong(
         "Produce", fmt::format("{} at offset {}", batch_identity_text(sent), base.value()),
@@ -206,7 +269,7 @@ const replica::Partition* replica_in_message(const Exchange& e, const auto& topi
 }
 
 template <class Request, class Response>
-void check_answers(const Exchange& e, Findings& findings) {
+void check_answers(const Exchange& e, Findings& findings, std::int64_t arrived_ms = 0) {
   const auto& topics = protocol::topics_in(e.asked<Request>());
   std::multimap<PartitionRef, decltype(protocol::partitions_in(topics[0]).data())> asked;
   for (const auto& topic : topics) {
@@ -219,13 +282,18 @@ void check_answers(const Exchange& e, Findings& findings) {
   for (const auto& topic : protocol::topics_in(protocol::as<Response>(*e.response))) {
     for (const auto& told : protocol::partitions_in(topic)) {
       const replica::Partition* replica = replica_in_message(e, topic, told);
-      if (told.error_code != protocol::ErrorCode::kNone || replica == nullptr ||
-          asked.count(replica->ref()) != 1)
-        continue;
+      if (replica == nullptr || asked.count(replica->ref()) != 1) continue;
       const LogPosition &then = *e.position_on_arrival(replica), now = LogPosition::of(*replica);
       if (then.start != now.start || then.closed_bytes != now.closed_bytes) continue;
+      const AnsweredPartition answered{e, replica->log(), then, findings, arrived_ms};
+      const auto& part = *asked.find(replica->ref())->second;
+      if constexpr (std::is_same_v<Request, protocol::ProduceRequest>) {
+        if (told.error_code == protocol::ErrorCode::kOutOfOrderSequenceNumber)
+          check_out_of_order(answered, part);
+      }
+      if (told.error_code != protocol::ErrorCode::kNone) continue;
       findings.checked(kResponsesMatchLog);
-      check_answer({e, replica->log(), then, findings}, *asked.find(replica->ref())->second, told);
+      check_answer(answered, part, told);
     }
   }
 }
@@ -281,11 +349,17 @@ class ResponsesMatchLog final : public CheckerOf<ResponsesMatchLog> {
     } else if (api == ApiKey::kWriteTxnMarkers) {
       check_marker_answers(e, findings);
     } else if (api == ApiKey::kProduce) {
-      check_answers<ProduceRequest, ProduceResponse>(e, findings);
+      const auto arrival =
+          arrivals_.try_emplace(e.request.arrived, e.at.clocks.wall.unix_ms()).first;
+      check_answers<ProduceRequest, ProduceResponse>(e, findings, arrival->second);
+      if (e.response != nullptr) arrivals_.erase(arrival);
     } else if (api == ApiKey::kFetch) {
       check_answers<FetchRequest, FetchResponse>(e, findings);
     }
   }
+
+ private:
+  std::map<std::uint64_t, std::int64_t> arrivals_;  // of Produce requests: the clock, by event
 };
 
 }  // namespace

@@ -50,7 +50,13 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
       Offset& end = broker.compacted[compacted->partition];
       end = std::max(end, compacted->next);
+      broker.truncated.erase(compacted->partition);
     }
+    // The checkpoint's file may be older than a truncation.
+    if (const auto* opened = note.get_if<note::ReplicaOpened>())
+      broker.truncated.erase(opened->partition);
+    if (const auto* truncated = note.get_if<note::Truncated>())
+      broker.truncated[truncated->partition] = truncated->to;
   }
   void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
     constexpr std::size_t kLogsMax = 4;
@@ -76,9 +82,16 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       const replica::Partition* replica = step.replica(broker.last);
       if (replica == nullptr) continue;
       check_segments(step, replica->log(), broker.just_opened.contains(broker.last), findings);
-      check_checkpoints(step, replica->log(), broker.compacted[broker.last], findings);
-      if (broker.just_opened.erase(broker.last) > 0 && !broker.disk_failed)
-        check_leftovers(step, replica->log(), findings);
+      const auto truncated = broker.truncated.extract(broker.last);
+      const Offset compacted = broker.compacted[broker.last];
+      check_checkpoints(step, replica->log(),
+                        truncated ? std::min(compacted, truncated.mapped()) : compacted, findings);
+      const bool opened = broker.just_opened.erase(broker.last) > 0;
+      if ((opened || truncated) && !broker.disk_failed)
+        check_leftovers(
+            step, replica->log(),
+            opened ? std::nullopt : std::optional(replica->log().segments().active().base),
+            findings);
     }
   }
   // The hash by which other properties know a batch leaves out what a leader may change in it.
@@ -119,12 +132,14 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     std::set<PartitionRef> just_opened;        // no segment was removed since
     bool disk_failed = false;                  // ever; then it may have failed to remove a file
     std::map<PartitionRef, Offset> compacted;  // the end of what its cleaner has rewritten
+    std::map<PartitionRef, Offset> truncated;  // to there, since its cleaner last did that
     PartitionRef last, last_synced;            // that were compared
     std::map<PartitionRef, End> ends;          // of leaders, in an earlier audit
     metadata::Image::Configs configs;
   };
   struct Difference {
     std::string expected, seen;
+    bool despite_rot = false;  // no flipped bit can explain it
   };
 
   static std::string policy_text(const auto& config, bool compacts, bool deletes) {
@@ -218,8 +233,10 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
             now.max_timestamp_ms - first_ms);
   }
 
-  // No later task removes what recovery leaves, so the disk fills.
-  static void check_leftovers(const ServerStep& step, const log::Log& log, Findings& findings) {
+  // No later task removes what recovery leaves, so the disk fills. What a truncation leaves from
+  // the active segment on returns with the next restart.
+  static void check_leftovers(const ServerStep& step, const log::Log& log,
+                              std::optional<Offset> from, Findings& findings) {
     if (!log.ready() || !step.world.disk_idle(step.at.node)) return;
     const world::FileSystem& files = step.world.files(step.at.node);
     const std::string& directory = log.identity().directory;
@@ -229,11 +246,12 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       const bool orphan = file &&
                           (file->suffix == log::kLogSuffix || log::is_index_suffix(file->suffix)) &&
                           log.segments()[log.segments().find(file->base)].base != file->base;
-      if (!orphan && !name->ends_with(log::kDeletedSuffix)) continue;
-      return tell(
-          kLogMatchesFiles, step, log.identity().partition, findings,
-          {fmt::format("the recovery of {} left a file behind", name_of(log.identity().partition)),
-           "only the files of its segments", *name});
+      if (from ? !orphan || file->base < *from : !orphan && !name->ends_with(log::kDeletedSuffix))
+        continue;
+      return tell(kLogMatchesFiles, step, log.identity().partition, findings,
+                  {fmt::format("the {} of {} left a file behind", from ? "truncation" : "recovery",
+                               name_of(log.identity().partition)),
+                   "only the files of its segments", *name});
     }
   }
 
@@ -291,10 +309,11 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       if (!wrong) wrong = compare_end(step, log, segments[at]);
       if (!wrong) wrong = compare_aborted(step, log, segments[at]);
       if (!wrong) continue;
-      return tell(kLogMatchesFiles, step, partition.ref, findings,
-                  {fmt::format("segment {} of {} differs from what its broker knows of it",
-                               segments[at].base.value(), name_of(partition.ref)),
-                   std::move(wrong->expected), std::move(wrong->seen)});
+      Words words{fmt::format("segment {} of {} differs from what its broker knows of it",
+                              segments[at].base.value(), name_of(partition.ref)),
+                  std::move(wrong->expected), std::move(wrong->seen)};
+      if (wrong->despite_rot) return tell(kLogMatchesFiles, step.at, findings, std::move(words));
+      return tell(kLogMatchesFiles, step, partition.ref, findings, std::move(words));
     }
   }
 
@@ -312,7 +331,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     if (std::ranges::equal(stored.view(), known.view())) return std::nullopt;
     return Difference{
         fmt::format("a .txnindex with its {} bytes of aborted transactions", known.size()),
-        fmt::format("another one of {} bytes", stored.size())};
+        fmt::format("another one of {} bytes", stored.size()), stored.size() != known.size()};
   }
 
   static std::optional<Difference> compare_end(const ServerStep& step, const log::Log& log,

@@ -131,8 +131,9 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       if (id && e.response != nullptr) check_init(e, *id, findings);
     } else if (e.request.api() == protocol::ApiKey::kEndTxn && e.response != nullptr) {
       check_end(e, findings);
-    } else if (e.request.api() == protocol::ApiKey::kAddPartitionsToTxn && e.response != nullptr) {
-      check_additions(e, findings);
+    } else if (e.request.api() == protocol::ApiKey::kAddPartitionsToTxn) {
+      check_verifications(e, findings);
+      if (e.response != nullptr) check_additions(e, findings);
     } else if (e.request.api() == protocol::ApiKey::kAddOffsetsToTxn && e.response != nullptr) {
       check_offsets_added(e, findings);
     }
@@ -252,7 +253,14 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     for (const auto& [ref, id] : log->ids) names.insert(id.name);
     for (const auto& [name, entry] : step.server.transactions()->shards().at(home.partition).ids())
       names.insert(name);
-    for (const std::string& name : names) check_state(step, name, findings);
+    const auto& watched = step.server.transactions()->shards().at(home.partition).open();
+    for (const std::string& name : names) {
+      const Id* id = check_state(step, name, findings);
+      if (id != nullptr && id->last && id->last->open() && !watched.contains(name))
+        wrong(step, name, findings,
+              {"does not watch a transaction that it has loaded", "a timeout, or its markers",
+               transaction_text(id->last)});
+    }
   }
   void check_change(const ServerStep& step, const note::TransactionChanged& changed,
                     Findings& findings) {
@@ -314,6 +322,10 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
                    {"would mistake who repeats InitProducerId",
                     may_repeat ? "formerly " + producer_text(*may_repeat) : "no former producer",
                     transaction_text(*held)});
+    if (asked.producer_id == told.producer_id && told.producer_epoch == 0)
+      return wrong(e, name, findings,
+                   {"started the epochs of a producer id again", "a new producer id for epoch 0",
+                    producer_text(given)});
     // Any producer may take an unknown id, and repeat that request.
     if (!id->before || (id->before->producer == given && asked.producer_id >= 0 &&
                         asked.producer_id != told.producer_id))
@@ -339,6 +351,42 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
           {loaded ? "refused its current producer"
                   : "refused a producer before it had loaded its log",
            "success, or an error that can be retried", std::string(protocol::name_of(error))});
+  }
+  // Each entry of a batched request either verifies or adds, whatever the others do.
+  void check_verifications(const Exchange& e, Findings& findings) {
+    using enum protocol::ErrorCode;
+    const auto& asked = e.asked<protocol::AddPartitionsToTxnRequest>().transactions;
+    if (e.response == nullptr) {
+      for (std::size_t i = 0; i < asked.size(); ++i) {
+        const Id* id =
+            asked[i].verify_only ? logged(e, asked[i].transactional_id, findings) : nullptr;
+        if (id != nullptr)
+          verifiable_[{e.request.arrived, i}] = id->last ? id->last->partitions : txn::Partitions{};
+      }
+      return;
+    }
+    const auto& told =
+        protocol::as<protocol::AddPartitionsToTxnResponse>(*e.response).results_by_transaction;
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      const auto added = verifiable_.extract({e.request.arrived, i});
+      const std::string& name = asked[i].transactional_id;
+      if (told.size() != asked.size() || e.home(txn::kStateTopic, name) == nullptr) continue;
+      for (const auto& topic : told[i].topic_results) {
+        for (const auto& [index, error] : topic.results_by_partition) {
+          const TopicPartition partition{topic.name, PartitionIndex(index)};
+          if (added && error == kNone && !added.mapped().contains(partition))
+            return wrong(e, name, findings,
+                         {"verified a partition that was not in the transaction",
+                          "an error for " + to_string(partition), "success"});
+          if (!asked[i].verify_only &&
+              (error == kTransactionAbortable || error == kInvalidTxnState))
+            return wrong(
+                e, name, findings,
+                {"only verified a partition that it was asked to add",
+                 "success for " + to_string(partition), std::string(protocol::name_of(error))});
+        }
+      }
+    }
   }
   void check_additions(const Exchange& e, Findings& findings) {
     const auto& asked = e.asked<protocol::AddPartitionsToTxnRequest>();
@@ -441,6 +489,8 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
   std::map<TransactionRef, std::string> names_;
   std::set<TransactionRef> expired_by_fault_;
   std::map<NodeIndex, OverdueIds> overdue_;
+  // By the arrival of a request and its entry: the partitions that the log had then.
+  std::map<std::pair<std::uint64_t, std::size_t>, txn::Partitions> verifiable_;
   std::vector<Note> notes_;  // of this event
 };
 
