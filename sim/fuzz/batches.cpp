@@ -32,6 +32,8 @@ constexpr auto kHeaderDefects = std::to_array<void (*)(BatchHeader&)>({
     [](BatchHeader& h) { h.base_sequence = Sequence(0); },
     [](BatchHeader& h) { h.base_sequence = Sequence(INT32_MAX); },
     [](BatchHeader& h) { h.producer_epoch = ProducerEpoch(0); },
+    [](BatchHeader& h) { h.producer_epoch = ProducerEpoch(1); },
+    [](BatchHeader& h) { h.base_sequence = Sequence(h.base_sequence.value() ^ 1); },
     [](BatchHeader& h) { h.producer_id = protocol::kNoProducerId; },
 });
 
@@ -44,14 +46,16 @@ Batch usual_batch(const Subject& subject, const Knowledge& known, std::int64_t n
   if (known.producer >= 0) {
     options.producer_id = ProducerId(known.producer);
     options.producer_epoch = ProducerEpoch(static_cast<std::int16_t>(known.producer_epoch));
-    options.base_sequence = Sequence(static_cast<std::int32_t>(known.sequence));
+    options.base_sequence =
+        Sequence(static_cast<std::int32_t>((subject.first_sequence + known.sequence) & INT32_MAX));
     if (subject.transactional) options.kind = protocol::BatchOptions::Kind::kTransactional;
   }
   protocol::BatchBuilder builder(options);
   for (std::int32_t i = 0; i < kRecordsPerBatch; ++i) {
     const std::string key(random.below(8), 'k');  // one of them is empty
-    const std::string value(random.below(100), 'v');
+    const std::string value(random.below(10) == 0 ? 0 : random.below(100), 'v');
     protocol::NewRecord record{.timestamp = now_ms - random.between(0, 1500)};
+    if (subject.untimed) record.timestamp = protocol::kNoTimestamp;
     if (random.below(10) != 0) record.key = view_of(key);
     if (random.below(10) != 0) record.value = view_of(value);
     const protocol::HeaderView header{"h", record.key};

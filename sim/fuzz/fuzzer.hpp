@@ -3,7 +3,8 @@
 // usual and odd values. It judges nothing itself: assertions and properties judge the servers.
 //
 // It has one request outstanding. It follows one of a few scripts (join a group, run a transaction)
-// for a while, so that it reaches deep states, and departs from it at random.
+// for a while, so that it reaches deep states, and departs from it at random. Now and then it
+// repeats an earlier request, as if the network had delayed that.
 
 #include <cstdint>
 #include <map>
@@ -43,6 +44,14 @@ class Fuzzer final : public workload::Application {
   [[nodiscard]] std::int64_t refused() const { return refused_; }
 
  private:
+  struct Sent {
+    MessageRef request;
+    std::int16_t version = 0;
+    std::string route;
+  };
+
+  [[nodiscard]] Sent next_request(const Now& now);
+  [[nodiscard]] NodeId broker_for(const std::string& route);
   void begin_script();
   [[nodiscard]] protocol::ApiKey next_api();
   [[nodiscard]] Subject subject_for(protocol::ApiKey api);
@@ -60,8 +69,9 @@ class Fuzzer final : public workload::Application {
   // Which broker to ask about a partition, a group or a transactional id, as an index. After an
   // error that says that it is the wrong one, the next has its turn.
   std::map<std::string, std::size_t> routes_;
-  std::string route_;  // of the outstanding request
-  std::int16_t version_ = 0;
+  Sent outstanding_;
+  bool repeats_ = false;       // whether that is an earlier request
+  std::vector<Sent> earlier_;  // some that were accepted
   std::uint64_t next_command_ = 1;
   std::int64_t accepted_ = 0;
   std::int64_t refused_ = 0;

@@ -26,6 +26,14 @@ struct Subject {
   std::optional<std::string> instance;  // of a static member
   bool connect = false;                 // its classic group is not one of consumers
   bool transactional = false;           // whether its records are
+  bool untimed = false;                 // its records have no timestamps
+  std::int32_t first_sequence = 0;      // of a producer without transactions
+};
+
+struct KnownProducer {
+  std::string transactional_id;
+  std::int64_t id = -1;
+  std::int64_t epoch = -1;
 };
 
 struct Knowledge {
@@ -35,8 +43,9 @@ struct Knowledge {
   std::int64_t generation = -1;  // or the member's epoch
   std::int64_t producer = -1;
   std::int64_t producer_epoch = -1;
-  std::int64_t sequence = 0;
-  std::int64_t offset = 0;  // of the last record that it wrote
+  KnownProducer former;       // of an earlier script
+  std::int64_t sequence = 0;  // from the subject's first; it does not wrap
+  std::int64_t offset = 0;    // of the last record that it wrote
   std::int64_t session = 0;
   std::int64_t session_epoch = 0;
 

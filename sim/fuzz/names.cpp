@@ -9,6 +9,9 @@ namespace logarium::fuzz {
 namespace {
 
 constexpr std::array<std::string_view, 3> kSharedNames = {"fuzz-1", "fuzz-2", "fuzz-3"};
+// The last has characters of two, three and four bytes.
+constexpr std::array<std::string_view, 3> kSharedIds = {"fuzz-1", "fuzz-2",
+                                                        "fuzz-\u00e9\u20ac\U0001f600"};
 
 }  // namespace
 
@@ -17,9 +20,13 @@ std::string own_name(Random& random) {
   return std::string(kSharedNames[place]);
 }
 
+std::string own_id(Random& random) {
+  return std::string(kSharedIds[random.below(kSharedIds.size())]);
+}
+
 bool is_own_group(GroupRef group) {
   const auto is_it = [group](std::string_view name) { return group_ref(name) == group; };
-  return std::ranges::any_of(kSharedNames, is_it) ||
+  return std::ranges::any_of(kSharedNames, is_it) || std::ranges::any_of(kSharedIds, is_it) ||
          std::ranges::any_of(entries_of(kOddGroups), is_it);
 }
 

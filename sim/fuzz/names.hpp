@@ -16,6 +16,8 @@ inline constexpr std::string_view kOddGroups = "|fuzz-none|$any name";
 
 // One of the few names that all fuzzers share, so that they meet.
 [[nodiscard]] std::string own_name(Random& random);
+// The same for a group or a transactional id, which may have any characters.
+[[nodiscard]] std::string own_id(Random& random);
 // Whether the group belongs to fuzzers.
 [[nodiscard]] bool is_own_group(GroupRef group);
 

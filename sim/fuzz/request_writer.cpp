@@ -21,7 +21,10 @@ using protocol::FieldType;
 
 class RequestWriter final : public protocol::FieldVisitor {
  public:
-  RequestWriter(const RequestWish& wish, Random& random) : wish_(wish), random_(random) {}
+  RequestWriter(const RequestWish& wish, Random& random) : wish_(wish), random_(random) {
+    brief_ = wish.api.key == protocol::ApiKey::kConsumerGroupHeartbeat &&
+             wish.known.generation > 0 && random.below(2) == 0;
+  }
 
   void number(const FieldInfo& field, std::int64_t& value) override {
     const Choices* choices = value_choices(place_of(field));
@@ -69,6 +72,7 @@ class RequestWriter final : public protocol::FieldVisitor {
         is_odd() || is_odd() || is_odd() ? odd_records(batch, random_) : protocol::Records{batch};
   }
   bool presence(const FieldInfo& field, bool) override {
+    if (brief_ && random_.below(4) != 0) return false;
     if (field.list) {
       length_ = pick(length_choices(place_of(field)));
       return *length_ != "null" || (length_.reset(), false);
@@ -101,7 +105,15 @@ class RequestWriter final : public protocol::FieldVisitor {
     const std::string_view list = levels_.empty() ? "" : levels_.back().name;
     return {wish_.api.name, list, field.name.empty() ? list : field.name};
   }
-  bool is_odd() { return random_.chance_ppm(wish_.odd_ppm); }
+  bool is_odd() { return fields_++ == wish_.odd_at || random_.chance_ppm(wish_.odd_ppm); }
+  // Whether this is not the first entry of the request's list.
+  [[nodiscard]] bool in_later_entry() const { return !levels_.empty() && levels_[0].index > 0; }
+  // The entries of a batched request are about different transactions.
+  [[nodiscard]] KnownProducer producer() const {
+    const Knowledge& known = wish_.known;
+    if (in_later_entry() && known.former.id >= 0) return known.former;
+    return {wish_.subject.transactional_id, known.producer, known.producer_epoch};
+  }
   std::string_view pick(std::string_view cell) {
     const std::vector<std::string_view> entries = entries_of(cell);
     std::string_view choice = entries[random_.below(entries.size())];
@@ -128,14 +140,14 @@ class RequestWriter final : public protocol::FieldVisitor {
     const Knowledge& known = wish_.known;
     if (choice == "$topic") return topic_ = next_topic();
     if (choice == "$any name") return own_name(random_);
-    if (choice == "$group") return subject.group;
+    if (choice == "$group") return groups_++ == 0 ? subject.group : own_id(random_);
     if (choice == "$member") return known.member;
     if (choice == "$other member") return known.other_member;
     if (choice == "$own member")
       return known.member.empty() ? to_string(random_.uuid()) : known.member;
     if (choice == "$protocol type") return subject.connect ? "connect" : "consumer";
     if (choice == "$instance") return subject.instance;
-    if (choice == "$transactional id") return subject.transactional_id;
+    if (choice == "$transactional id") return producer().transactional_id;
     if (choice == "$transaction")
       return subject.transactional ? std::optional(subject.transactional_id) : std::nullopt;
     if (choice == "$long") return std::string(kOwnPrefix) + std::string(5000, 'x');
@@ -165,6 +177,7 @@ class RequestWriter final : public protocol::FieldVisitor {
     if (choice == "$partition") return wish_.subject.partition ^ (partitions_++ & 1);
     if (choice == "$index") return levels_.back().index;
     if (choice == "$time") return wish_.now_ms - random_.between(0, 10'000);
+    if (choice == "$rebalance timeout") return brief_ ? -1 : 1000;
     if (choice == "$dry") return dry_ ? 1 : 0;
     if (choice.starts_with('$')) return known_number(choice);
     std::int64_t out = 0;
@@ -179,10 +192,11 @@ class RequestWriter final : public protocol::FieldVisitor {
     if (choice == "$generation") return known.generation;
     if (choice == "$member epoch") return std::max<std::int64_t>(known.generation, 0);
     if (choice == "$previous generation") return known.generation - 1;
-    if (choice == "$producer") return known.producer;
-    if (choice == "$epoch") return known.producer_epoch;
+    if (choice == "$older generation") return known.generation - random_.between(1, 3);
+    if (choice == "$producer") return producer().id;
+    if (choice == "$epoch") return producer().epoch;
     ENSURE(choice == "$previous epoch");
-    return known.producer_epoch - 1;
+    return producer().epoch - 1;
   }
   std::int64_t limit_of(FieldType type) {
     const std::int64_t most = type == FieldType::kInt64   ? INT64_MAX
@@ -199,11 +213,14 @@ class RequestWriter final : public protocol::FieldVisitor {
   std::optional<std::string> drawn_;
   std::optional<std::string_view> length_;
   std::optional<std::string> topic_;  // that the present struct has named
+  std::int64_t fields_ = 0;
+  std::int32_t groups_ = 0;
   std::int32_t topics_ = 0;
   std::int32_t partitions_ = 0;
   Resource resource_ = Resource::kTopic;
   const ConfigRow* config_ = nullptr;
   bool dry_ = false;
+  bool brief_ = false;  // it leaves out most fields, as a KIP-848 member does with unchanged ones
 };
 
 }  // namespace

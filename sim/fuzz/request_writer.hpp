@@ -20,6 +20,7 @@ struct RequestWish {
   NodeId receiver;
   std::int64_t now_ms;
   std::int64_t odd_ppm;  // the chance of each field to get an odd value
+  std::int64_t odd_at;   // of the fields that have odd values, the one that gets one anyway, or -1
 };
 
 [[nodiscard]] MessageRef write_request(const RequestWish& wish, Random& random);
