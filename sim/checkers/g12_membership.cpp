@@ -399,6 +399,9 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const group::ConsumerGroup* group = group_with_member(e, request);
     std::set<GroupRef>& checked = coordinators_[e.at.node].targets_checked;
     if (group == nullptr || request.member_epoch < 0 || checked.contains(group->ref())) return;
+    // An upgraded group starts with its classic leader's assignment, which a fuzzer draws at
+    // random.
+    if (group->target_timestamp() == 0 && e.state.is_fuzzed(group->ref())) return;
     const auto delay = assignment_delay(e.world, e.at.node, request.group_id);
     if (delay && delay->left > Duration{}) return;
     checked.insert(group->ref());
