@@ -11,7 +11,8 @@ void add_drill(CLI::App& app, ChosenVerb& chosen) {
   const auto verb = std::make_shared<DrillVerb>();
   CLI::App& command = *app.add_subcommand(
       "drill", "Run the standard failures against a scenario's cluster, and rank them by impact");
-  add_scenarios(command, "SCENARIO", verb->scenario, "Scenario file; its own faults are left out, except quotas at 0s")
+  add_scenarios(command, "SCENARIO", verb->scenario,
+                "Scenario file; its own faults are left out, except quotas at 0s")
       .required();
   const std::vector<std::string> kinds(drill::kFailureKinds.begin(), drill::kFailureKinds.end());
   command.add_option("--only", verb->only, "Run only these kinds of failures, separated by commas")

@@ -192,7 +192,7 @@ void WireReads::add_uncommitted_starts() {
     const history::Reader& reader = history().readers()[id];
     const history::Reading& reading = *history().reading(id, ref);
     const bool reset = start.group == reader.group && start.why != history::Skip::kSeek &&
- start.why != history::Skip::kCommittedEarly;
+                       start.why != history::Skip::kCommittedEarly;
     if (reset && !reader.joins && reader.reads_for_group(history().partitions().at(ref).topic) &&
         (!reading.committed || reading.last_commit < reading.last_position))
       starts.emplace(reading.last_position, id, ref);
@@ -211,9 +211,9 @@ void WireReads::take_over(const Commit& commit, history::ReaderId reader) {
   const auto connected =
       connected_since_.find(NodeIndex(history().readers()[reader].clients.front()));
   history().handed_over(members, commit.partition,
-                       connected == connected_since_.end()
-                           ? own->wanted_at
-                           : std::max(own->wanted_at, connected->second));
+                        connected == connected_since_.end()
+                            ? own->wanted_at
+                            : std::max(own->wanted_at, connected->second));
   taken_over_[members].insert(commit.partition);
 }
 

@@ -44,6 +44,14 @@ std::vector<Period> counted(const history::History& history, const std::string& 
   return out;
 }
 
+// The first write after an outage may have waited for the client's backoff.
+void add_backoff(std::vector<Period>& outages, std::optional<Instant> last_write, Instant now) {
+  if (outages.empty()) return;
+  Period& last = outages.back();
+  if (last.length() > history::kStall && last_write < last.to && now - last.to <= kLongestReconnect)
+    last.to = now;
+}
+
 }  // namespace
 
 void UnsentWrites::requested(const Client& client, const Message& request) {
@@ -81,6 +89,8 @@ void UnsentWrites::sent(const Attempt& attempt) {
   interest.refused = false;
   interest.missed = run_.history().partitions_of(*attempt.topic).empty();
   Interest::Partition& partition = interest.partitions[attempt.partition.partition];
+  add_backoff(interest.without_topic, interest.wrote, now);
+  add_backoff(partition.unreached, partition.wrote, now);
   interest.wrote = partition.wrote = now;
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
@@ -93,25 +103,24 @@ bool UnsentWrites::asked_for(NodeIndex client, const std::string& topic, Instant
          own->second.at(topic).named >= since;
 }
 
-void UnsentWrites::extend(Periods& periods) const {
-  const Instant now = run_.world().now();
-  if (periods.empty() || now - periods.back().to > history::kStall) periods.push_back({now, now});
-  periods.back().to = now;
-}
-
 // Once a process has written to a partition, WireFeed follows whether it reaches the leader.
 void UnsentWrites::look(NodeIndex client, Instant started,
                         const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
-  const Instant now = run_.world().now();
+  const Instant now = run_.world().now(), before = std::exchange(last_looks_[client], now);
+  const auto goes_on = [&](const Periods& periods) {
+    return !periods.empty() && periods.back().to == before &&
+           (before >= started || started - before <= history::kStall);
+  };
+  const auto extend = [&](Periods& periods) {
+    if (!goes_on(periods)) periods.push_back({now, now});
+    periods.back().to = now;
+  };
   for (auto& [topic, interest] : interests_[client]) {
     const bool has_work = interest.wrote >= started ? now - *interest.wrote <= kStillWriting
                                                     : interest.asked >= started;
     const std::vector<PartitionRef>& refs = run_.history().partitions_of(topic);
     if (refs.empty() ? interest.missed : interest.refused) {
-      Periods& periods = interest.without_topic;
-      if (has_work || (!periods.empty() && periods.back().to >= started &&
-                       now - periods.back().to <= history::kStall))
-        extend(periods);
+      if (has_work || goes_on(interest.without_topic)) extend(interest.without_topic);
     } else if (has_work && run_.driver().faults_applied() > 0) {
       for (const PartitionRef ref : refs) {
         Interest::Partition& partition = interest.partitions[ref.partition];

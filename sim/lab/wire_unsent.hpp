@@ -38,7 +38,8 @@ class UnsentWrites {
   // One client's dealings with one topic.
   struct Interest {
     const Client* client = nullptr;
-    // When it last named the topic in any Metadata request, in one like a producer's, and in Produce.
+    // When it last named the topic in any Metadata request, in one like a producer's, and in
+    // Produce.
     std::optional<Instant> named = {}, asked = {}, wrote = {};
     bool missed = false;   // the topic did not exist at the last of its requests like a producer's
     bool refused = false;  // its last Metadata response had an error although the topic exists
@@ -51,12 +52,12 @@ class UnsentWrites {
     std::map<PartitionIndex, Partition> partitions = {};
   };
 
-  void extend(Periods& periods) const;
   // The longest time for one partition that is in no wait of the history.
   [[nodiscard]] Duration doubt_of(const std::string& topic, const Interest& interest) const;
 
   const run::Run& run_;
   std::map<NodeIndex, std::map<std::string, Interest>> interests_;
+  std::map<NodeIndex, Instant> last_looks_;
 };
 
 }  // namespace logarium::lab
