@@ -14,6 +14,9 @@ namespace {
 
 using history::Period;
 
+// librdkafka may first ask for a topic a second after it was given a record.
+constexpr Duration kFirstLookup = seconds(2);
+
 // Whether it has sent no request of a consumer or an admin client.
 bool only_produces(const Client& client) {
   using enum protocol::ApiKey;
@@ -112,7 +115,9 @@ void UnsentWrites::look(NodeIndex client, Instant started,
            (before >= started || started - before <= history::kStall);
   };
   const auto extend = [&](Periods& periods) {
-    if (!goes_on(periods)) periods.push_back({now, now});
+    const bool starts =
+        now - started <= kFirstLookup && (periods.empty() || periods.back().to < started);
+    if (!goes_on(periods)) periods.push_back({starts ? started : now, now});
     periods.back().to = now;
   };
   for (auto& [topic, interest] : interests_[client]) {
