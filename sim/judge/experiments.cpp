@@ -130,14 +130,16 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
                                    scenario::SameValue::kFine);
   };
   if (advice.scope == Advice::Scope::kTopic) {
-    if (auto some = for_some_topics(model, resolved, claim, value); !some.empty())
+    if (auto some = for_some_topics(model, resolved, claim, value); !some.empty()) {
+      some.insert(some.end(), experiment.settings.begin() + 1, experiment.settings.end());
       experiment.settings = std::move(some);
+    }
   }
   // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
   if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas" &&
       std::ranges::count(model.topics, group::kOffsetsTopic, &scenario::Topic::name) > 0)
-    experiment.settings = {
-        fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value)};
+    experiment.settings.front() =
+        fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value);
   Result<scenario::Model> everywhere = apply(experiment.settings);
   if (advice.scope != Advice::Scope::kClient ||
       (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))

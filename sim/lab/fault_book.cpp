@@ -169,7 +169,7 @@ FaultStatus FaultBook::status(const std::string& id) const {
   if (out.tally.hits == 0) {
     out.nearest = nearest_miss(run_, clients_, last);
   } else if (std::ranges::none_of(parts, is_effective)) {
-    out.nearest = why_without_effect(run_, last);
+    out.nearest = out.asking ? "its request has no response yet" : why_without_effect(run_, last);
   } else if (parts.size() == 1 && run_.driver().outcomes()[last].fired == 1) {
     std::vector<run::IdleFault> undone;
     run::add_incomplete(run_, last, undone);

@@ -134,7 +134,7 @@ class WireFeed final : public run::RealClients {
   WireTimestamps timestamps_{run_};
   WireReads reads_{run_, ledger_, timestamps_};
   WireCommits commits_{run_, timestamps_};
-  UnsentWrites unsent_{run_};
+  UnsentWrites unsent_{run_, timestamps_};
   std::map<NodeIndex, Peer> peers_;
   // Times in doubt that are over: without a connection, and for what timestamps leave open.
   std::map<Work, std::vector<history::Period>> unconnected_;

@@ -126,10 +126,11 @@ void WireTimestamps::add_latencies(const Attempt& attempt, history::Latencies& l
   }
 }
 
-// A client connects at the latest when it is given a record, unless the server is down.
+// A client connects at the latest when it is given a record, unless the server is down or the
+// client still backs off.
 bool WireTimestamps::predates_client(const Attempt& attempt, Instant made) const {
   return made + kLate < first_contacts_.at(attempt.client->node) &&
-         !(server_down_ && server_down_->to >= made);
+         !(server_down_ && server_down_->to + kLongestReconnect >= made);
 }
 
 // Empty unless it lies between the moment when the lab was ready and now.

@@ -7,7 +7,6 @@
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/messages/metadata.hpp"
-#include "sim/lab/wire_timestamps.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -94,6 +93,9 @@ void UnsentWrites::sent(const Attempt& attempt) {
   Interest::Partition& partition = interest.partitions[attempt.partition.partition];
   add_backoff(interest.without_topic, interest.wrote, now);
   add_backoff(partition.unreached, partition.wrote, now);
+  if (const NodeIndex client = attempt.client->node; interest.wrote < timestamps_.started(client)) {
+    if (const auto late = timestamps_.late_start(client)) interest.without_topic.push_back(*late);
+  }
   interest.wrote = partition.wrote = now;
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);

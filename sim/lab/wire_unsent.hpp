@@ -11,6 +11,7 @@
 
 #include "sim/judge/evidence.hpp"
 #include "sim/lab/ledger.hpp"
+#include "sim/lab/wire_timestamps.hpp"
 
 namespace logarium::lab {
 
@@ -19,8 +20,9 @@ inline constexpr Duration kStillWriting = seconds(5);
 
 class UnsentWrites {
  public:
-  // REQUIRES: the run and all clients outlive it.
-  explicit UnsentWrites(const run::Run& run) : run_(run) {}
+  // REQUIRES: both, and all clients, outlive it.
+  UnsentWrites(const run::Run& run, const WireTimestamps& timestamps)
+      : run_(run), timestamps_(timestamps) {}
 
   void requested(const Client& client, const Message& request);
   void answered(const Client& client, const Message& response);
@@ -43,7 +45,7 @@ class UnsentWrites {
     std::optional<Instant> named = {}, asked = {}, wrote = {};
     bool missed = false;   // the topic did not exist at the last of its requests like a producer's
     bool refused = false;  // its last Metadata response had an error although the topic exists
-    Periods without_topic = {};
+    Periods without_topic = {};  // or without any broker
     struct Partition {
       std::optional<Instant> wrote;
       Periods unreached;  // since it last wrote
@@ -56,6 +58,7 @@ class UnsentWrites {
   [[nodiscard]] Duration doubt_of(const std::string& topic, const Interest& interest) const;
 
   const run::Run& run_;
+  const WireTimestamps& timestamps_;
   std::map<NodeIndex, std::map<std::string, Interest>> interests_;
   std::map<NodeIndex, Instant> last_looks_;
 };

@@ -187,6 +187,14 @@ bool Blame::only_links_hinder(NodeIndex voter) const {
   return !slow(voter) && 2 * std::ranges::count_if(voters, fast) <= std::ssize(voters);
 }
 
+// Votes alone make a leader, but it commits only what a majority fetches.
+bool Blame::leads_quorum(NodeIndex voter) const {
+  const std::vector<NodeIndex>& voters = scene_.driver.roster().controllers;
+  const auto follows = [&](NodeIndex other) { return !failing_fetches(voter, other); };
+  return scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader &&
+         2 * std::ranges::count_if(voters, follows) > std::ssize(voters);
+}
+
 std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) const {
   const auto linked = [this](NodeIndex a, NodeIndex b) {
     return runs(a) && runs(b) && (a == b || obstacle(a, b) != world::Obstacle::kPartition);
@@ -232,11 +240,7 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
   std::vector<NodeIndex> writing;
   for (const NodeIndex voter : voters) {
     if (!runs(voter)) continue;
-    // Votes alone make a leader, but it commits only what a majority fetches.
-    const auto follows = [&](NodeIndex other) { return !failing_fetches(voter, other); };
-    if (scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader &&
-        2 * std::ranges::count_if(voters, follows) > std::ssize(voters))
-      return std::nullopt;
+    if (leads_quorum(voter)) return std::nullopt;
     ++running;
     if (scene_.world.disk_busy_for(voter) > kUnusual) writing.push_back(voter);
   }

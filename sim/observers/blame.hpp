@@ -219,6 +219,7 @@ class Blame {
                                                       const PartitionState* partition,
                                                       std::optional<NodeId> former) const;
   [[nodiscard]] Cause with_cut(Cause cause, std::optional<NodeIndex> stale) const;
+  [[nodiscard]] bool leads_quorum(NodeIndex voter) const;
   [[nodiscard]] bool only_links_hinder(NodeIndex voter) const;
   [[nodiscard]] bool heartbeats_fail(NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> slow_controller(NodeId failed) const;

@@ -358,6 +358,11 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
                                    setup->producer_config()->transaction_timeout_ms};
   } else if (const auto* changed = note.get_if<note::TransactionChanged>()) {
     on_transaction(*changed, scene.world.now(), clock_lead(scene.world, node));
+    // A transaction that outlived its process says nothing about those of the next one.
+    const auto owner = clues_.producers.find(changed->producer);
+    if (changed->cause == note::TransactionCause::kTimedOut && owner != clues_.producers.end() &&
+        !scene.state.node(owner->second.node).up)
+      clues_.aborted_by.erase(changed->transaction);
   } else if (note.is<note::FaultBegan>()) {
     next_look_ = scene.world.now();
   }

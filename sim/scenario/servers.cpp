@@ -53,8 +53,8 @@ void note_unused_factors(Model& model, const Findings& findings) {
   }
   if (names.empty()) return;
   model.partial_settings.push_back(printable(fmt::format(
-      R"("replication.factor" has no effect on {}{}: the "assignment" lists another number of replicas)",
-      names.front(), names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : "")));
+      R"("replication.factor" has no effect on {}{}, as "assignment" decides it)", names.front(),
+      names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : "")));
 }
 
 void note_replaced_racks(Model& model) {

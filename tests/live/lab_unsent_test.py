@@ -15,6 +15,8 @@ MANUAL = ('--set', 'auto.create.topics.enable=false')
 HINDRANCES = {
     'crash': {'crash': 'leader(orders-0)'},
     'pause': {'pause': 'leader(orders-0)'},
+    'cut': {'cut': {'from': 'clients', 'to': 'brokers'}},
+    'all down': {'crash': 'brokers'},
     'metadata': {'error code': {'api': 'Metadata', 'error': 'LEADER_NOT_AVAILABLE'}},
 }
 
@@ -49,12 +51,13 @@ def in_doubt(lab, waited):
     return verdict
 
 
-@with_each('crash', 'pause', 'metadata')
+@with_each(*HINDRANCES)
 def test_a_producer_starts_during_an_outage_and_gives_its_records_up(how):
     with Lab('--topic', 'orders:3', '--set', 'broker.session.timeout.ms=7000') as lab:
         lab.fault(HINDRANCES[how] | {'for': '6s'})
         shop = impatient(lab)
-        says(in_doubt(lab, write(shop, PATIENCE_S, until_acknowledged=True)), NOTE)
+        report = in_doubt(lab, write(shop, PATIENCE_S, until_acknowledged=True))['report']
+        check(NOTE in report and 'passes on the timestamps' not in report, report)
 
 
 def test_a_topic_is_created_late():

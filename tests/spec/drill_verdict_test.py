@@ -54,7 +54,7 @@ class Drill(Case):
         for factor, noted in (3, True), (1, False):
             text = report('disk', '--no-advice', cluster={'per broker': racks[:1 + noted]},
                           topics=[{'name': 't', 'replication.factor': factor, 'assignment': [[1]]}])
-            self.assertEqual('"replication.factor" has no effect on t:' in text, noted, text)
+            self.assertEqual('"replication.factor" has no effect on t,' in text, noted, text)
             self.assertEqual('broker 2 the racks a and c; it is in c' in text, noted, text)
 
     def test_consecutive_waits_for_writes_and_reads_add_up(self):

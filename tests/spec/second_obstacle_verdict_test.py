@@ -5,7 +5,7 @@ Finds the program in $LOGARIUM."""
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import Case, member, producer, run
+from verdict_test import Case, copier, member, producer, run
 
 KEYS = {'uniform': [0, 50]}
 SMALL = {'buffer.memory': 40000, 'max.block.ms': 3000}
@@ -30,6 +30,25 @@ class SecondObstacle(Case):
             found = trial(**config)
             self.assertEqual('broker:transaction.state.log.min.isr=1' in found['set'], both)
             self.assertLess(found['after_s'], found['before_s'] - 15)
+
+    def test_both_settings_change_although_another_topic_has_a_lower_one(self):
+        topics = [{'name': 'in', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 1}},
+                  {'name': 'out', 'config': {'min.insync.replicas': 3}}]
+        result = run('--explain', cluster={'config': {'transaction.state.log.min.isr': 3}},
+                     topics=topics, clients=[producer('in', rate='5/s'), copier()],
+                     faults=[fault(10, 'stop', 'broker(3)', 25)])
+        found = next(one for one in result['experiments']
+                     if one['setting'] == 'min.insync.replicas')
+        self.assertLess(found['after_s'], found['before_s'] - 20)
+
+    def test_the_timeout_of_a_dead_process_is_no_cause_for_its_successor(self):
+        worker = copier(name='w', static=True, processing={'per record': '100ms'})
+        result = run(topics=[{'name': 'in'}, {'name': 'out'}], phases=[{'chaos': '170s'}],
+                     clients=[producer('in', rate='5/s'), worker],
+                     faults=[fault(at, 'crash', 'client(w-1)', down)
+                             for at, down in ((10, 10), (22, 20), (44, 40), (86, 80))])
+        self.assertGreater(result['counts']['seconds without commits'], 150)
+        self.assertNotIn('transaction timed out', str(result['availability']))
 
     def test_a_full_buffer_hides_no_trouble_of_the_partition(self):
         topic = {'name': 't', 'assignment': [[1, 2], [1, 2], [2, 1]]}
