@@ -136,6 +136,11 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     if (step.server.groups() == nullptr || !topic) return;
     for (const auto& [index, shard] : step.server.groups()->shards()) {
       const replica::Partition* home = step.replica({*topic, index});
+      // Its clients would never look for the new coordinator.
+      if (home != nullptr && home->follower() != nullptr)
+        report(findings, step.at,
+               {fmt::format("a follower of {} is still its coordinator", name_of(home->ref())),
+                "a resignation", shard.loading() ? "a load in progress" : "loaded groups"});
       if (home == nullptr || home->leader() == nullptr || !home->leader_epoch()) continue;
       // Fuzzers overwrite most offsets before anybody fetches them.
       if (step.state.has_fuzzers()) check_loaded(step, *home, findings);

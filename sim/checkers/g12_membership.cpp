@@ -35,7 +35,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note&, Findings&) override {
     Known& known = coordinators_[at.node];
-    known = {.steps = std::move(known.steps)};
+    known = {.assignments = std::move(known.assignments), .steps = std::move(known.steps)};
   }
   [[nodiscard]] bool watches_group_steps() const override { return true; }
   void on_group_step(const ClusterState&, const world::World& world, const world::EventView& event,
@@ -44,10 +44,16 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const auto* received = std::get_if<Received>(event.input);
     if (received == nullptr) return;
     const auto api = static_cast<protocol::ApiKey>(received->frame.body->api_key());
-    if (api != protocol::ApiKey::kJoinGroup && api != protocol::ApiKey::kConsumerGroupHeartbeat)
+    if (api != protocol::ApiKey::kJoinGroup && api != protocol::ApiKey::kSyncGroup &&
+        api != protocol::ApiKey::kConsumerGroupHeartbeat)
       return;
     const server::ServerNode* server = server_at(world, event.node);
     if (server == nullptr || !server->has_queued_requests(received->connection)) return;
+    if (api == protocol::ApiKey::kSyncGroup) {
+      queued_syncs_.insert(
+          protocol::as<protocol::SyncGroupRequest>(*received->frame.body).group_id);
+      return;
+    }
     Known& known = coordinators_[event.node];
     known.steps.request_queued(received->connection);
     if (api == protocol::ApiKey::kJoinGroup)
@@ -70,6 +76,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
         check_join(e, findings);
       check_leader(e, findings);
+      if (e.response != nullptr) check_protocol(e, findings);
     } else if (api == ApiKey::kConsumerGroupHeartbeat) {
       check_step(e, findings);
       if (answered_at_once && acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response))) {
@@ -84,6 +91,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       check_leave(e, findings);
     } else if (api == ApiKey::kSyncGroup) {
       check_sender<SyncGroupResponse>(e, &SyncGroupRequest::generation_id, findings);
+      check_assignments(e, findings);
+      if (answered_at_once) check_refused_sync(e, findings);
     } else if (api == ApiKey::kOffsetCommit) {
       check_sender<OffsetCommitResponse>(e, &OffsetCommitRequest::generation_id_or_member_epoch,
                                          findings);
@@ -163,14 +172,19 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     std::size_t size = 0;          // its members
     std::set<std::string> names;   // member ids and instance ids in JoinGroups since
   };
+  struct Assignments {
+    std::pair<group::GroupNumber, std::int32_t> generation;
+    std::vector<std::map<group::Members::Number, Bytes>> sent = {};  // by each leader's SyncGroup
+  };
   struct Known {
     Revocations revocations = {};      // at the coordinator's last audit
     Sizes sizes = {};                  // the same
     MemberIds static_members = {};     // the same
     MemberIds joined_as_dynamic = {};  // perhaps with the id of a static member that has left
-    std::set<GroupRef> targets_checked = {};      // since then
-    std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
-    std::map<std::string, Joins> joins = {};      // by group
+    std::set<GroupRef> targets_checked = {};         // since then
+    std::set<std::uint64_t> from_outsiders = {};     // requests, by the events of their arrival
+    std::map<std::string, Joins> joins = {};         // by group
+    std::map<std::string, Assignments> assignments;  // the same
     MemberSteps steps;
   };
 
@@ -308,6 +322,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   void check_step(const Exchange& e, Findings& findings) {
     const auto* group = group_with_member(e, e.asked<protocol::ConsumerGroupHeartbeatRequest>());
     if (group == nullptr) return;
+    // A downgrade may keep the generation, and encodes the assignments again.
+    coordinators_[e.at.node].assignments.erase(group->id());
     MemberSteps& steps = coordinators_[e.at.node].steps;
     if (auto wrong = e.response == nullptr ? steps.arrived(e, *group) : steps.answered(e, *group))
       report(findings, e.at, *std::move(wrong));
@@ -329,6 +345,67 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
            {fmt::format("group {} accepted a JoinGroup and ignored its subscription",
                         request.group_id),
             "a rebalance with the new subscription", "the member's former subscription"});
+  }
+
+  void check_protocol(const Exchange& e, Findings& findings) const {
+    const auto& request = e.asked<protocol::JoinGroupRequest>();
+    const auto& told = protocol::as<protocol::JoinGroupResponse>(*e.response);
+    const auto is_selected = [&told](const auto& one) { return one.name == told.protocol_name; };
+    if (!acknowledges(told) || std::ranges::any_of(request.protocols, is_selected)) return;
+    report(findings, e.at,
+           {fmt::format("group {} selected a protocol that a member lacks", request.group_id),
+            "a protocol of the member's JoinGroup", told.protocol_name.value_or("none")});
+  }
+
+  // A member that the leader leaves out gets an empty assignment. A leader may send several.
+  void check_assignments(const Exchange& e, Findings& findings) {
+    using State = group::Group::State;
+    const auto& request = e.asked<protocol::SyncGroupRequest>();
+    const group::Shard* shard = shard_of(e, request.group_id);
+    if (shard == nullptr || !shard->groups().contains(request.group_id)) return;
+    const group::Group& group = shard->groups().at(request.group_id);
+    if (request.generation_id != group.generation() || queued_syncs_.contains(group.id())) return;
+    Assignments& known = coordinators_[e.at.node].assignments[group.id()];
+    const std::pair generation(group.number(), group.generation());
+    if (known.generation != generation) known = {generation};
+    if (known.sent.empty() && group.state() != State::kCompletingRebalance) return;
+    if (e.response == nullptr) {
+      if (request.member_id != group.members().leader_id()) return;
+      auto& parts = known.sent.emplace_back();
+      for (const auto& part : request.assignments) {
+        if (const auto number = group.members().find(part.member_id))
+          parts[*number] = part.assignment;
+      }
+      return;
+    }
+    const auto& told = protocol::as<protocol::SyncGroupResponse>(*e.response);
+    const auto matches = [&](const auto& parts) {
+      return std::ranges::all_of(group.members().all(), [&](const auto& one) {
+        const auto& [number, member] = one;
+        const Bytes& has = member.id == request.member_id ? told.assignment : member.assignment;
+        return has == (parts.contains(number) ? parts.at(number) : Bytes());
+      });
+    };
+    if (!acknowledges(told) || group.state() != State::kStable ||
+        std::ranges::any_of(known.sent, matches))
+      return;
+    report(findings, e.at,
+           {fmt::format("group {} has an assignment that its leader did not send", group.id()),
+            fmt::format("the leader's assignment for generation {}", group.generation()),
+            "another assignment for one of its members"});
+  }
+
+  // Only SyncGroup shows a classic member of a KIP-848 group which partitions it must revoke.
+  void check_refused_sync(const Exchange& e, Findings& findings) const {
+    const auto& request = e.asked<protocol::SyncGroupRequest>();
+    const group::ConsumerGroup* group = group_with_member(e, request);
+    const auto error = protocol::as<protocol::SyncGroupResponse>(*e.response).error_code;
+    if (group == nullptr || error != protocol::ErrorCode::kRebalanceInProgress ||
+        group->members().at(request.member_id).reading.state != group::MemberState::kUnrevoked)
+      return;
+    report(findings, e.at,
+           {fmt::format("group {} refused the SyncGroup of a member that must revoke", group->id()),
+            "the partitions that the member keeps", "REBALANCE_IN_PROGRESS"});
   }
 
   // An absent static member stays in its group, but cannot assign the partitions.
@@ -507,6 +584,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
 
   std::map<NodeIndex, Known> coordinators_;
   std::set<std::string> queued_joins_;  // groups with a JoinGroup that no exchange shows
+  std::set<std::string> queued_syncs_;  // the same for SyncGroup
 };
 
 }  // namespace

@@ -100,7 +100,8 @@ inline constexpr Property kResponsesMatchLog{
     "A broker's responses to ListOffsets, OffsetForLeaderEpoch, DeleteRecords and WriteTxnMarkers, "
     "and to a fuzzer's Produce and Fetch, agree with its log. "
     "A fuzzer's batch is accepted in sequence and only so, and a segment without timestamps ages "
-    "from its last append."};
+    "from its last append. "
+    "The header of a stored batch has the greatest timestamp of its records."};
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap or damaged batch, its indexes and leader epochs agree with their batches, "
@@ -197,7 +198,8 @@ inline constexpr Property kGroupAnswersCommitted{
     "are committed. OffsetFetch returns the offsets of the committed log, and no unstable one "
     "where that is asked for. A commit whose write fails can be retried, and a deleted group has "
     "no offsets. Each offset is stored with the time of its commit. "
-    "A topic's offsets go with it, and a coordinator follows its partition's leader epoch."};
+    "A topic's offsets go with it, and a coordinator follows its partition's leader epoch. "
+    "It resigns when its broker becomes a follower, even during a load."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "
@@ -206,7 +208,9 @@ inline constexpr Property kMembershipFollowed{
     "its assignment epochs and the partitions that it reports. It gets none that another member "
     "still has. Each member can time out. A classic member may commit until its group completes a "
     "rebalance, which it does once all have joined. "
-    "The leader of a new generation is a member that has joined."};
+    "The leader of a new generation is a member that has joined. "
+    "Each member supports the selected protocol and gets the assignment that the leader sent. In a "
+    "KIP-848 group, a classic member that must revoke partitions may complete SyncGroup."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "

@@ -199,6 +199,17 @@ void check_age(const AnsweredPartition& p, Offset appended) {
             fmt::format("from {}", segment.newest_ms()));
 }
 
+// Retention and lookups by time read only the header, so a leader corrects the producer's value.
+void check_max_timestamp(const AnsweredPartition& p, const protocol::Batch& stored) {
+  std::int64_t greatest = protocol::kNoTimestamp;
+  protocol::RecordReader reader(stored);
+  for (protocol::RecordView record; reader.next(record);)
+    greatest = std::max(greatest, record.timestamp);
+  if (greatest != std::max(stored.max_timestamp, protocol::kNoTimestamp))
+    p.wrong("Produce", fmt::format("a batch with its records' greatest timestamp, {}", greatest),
+            fmt::format("{} in its header", stored.max_timestamp));
+}
+
 void check_in_order(const AnsweredPartition& p, const protocol::Batch& stored) {
   const Exchange& e = p.exchange;
   const auto last = previous_batch(p, stored.producer_id, stored.base_offset);
@@ -223,6 +234,7 @@ void check_answer(const AnsweredPartition& p,
   for (const protocol::Batch& stored : p.batches(base, 1)) {
     const protocol::Batch& sent = asked.records->front();
     if (stored.base_offset == base && batch_identity_text(stored) == batch_identity_text(sent)) {
+      check_max_timestamp(p, stored);
       // The response to a repeated sequence names the first batch, whatever its content.
       if (sent.producer_id.value() >= 0) return check_in_order(p, stored);
       if (content_of(stored) != content_of(sent))
