@@ -237,6 +237,11 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
 
   void tell_group(const Case& c, Findings& findings, const std::string& what, std::string expected,
                   std::string seen) const {
+    // As in Kafka, a coordinator loads its log without checking CRCs.
+    const PartitionState* home = home_of(c.state, c.told);
+    if (home != nullptr && c.state.node(c.at.node).rot_in(*home) &&
+        findings.excuse(property(), Excuse::kBitRot, scope_of(c.state, c.told, c.at.event)))
+      return;
     report(
         findings, c.at,
         {fmt::format("group {}: {}", c.group.group, what), std::move(expected), std::move(seen)});
