@@ -333,6 +333,22 @@ def test_records_wait_for_former_members_only_until_a_successor_assigns_them(del
         has(lab.judge(expect={'at most': limits}), verdict='pass', as_expected=False)
 
 
+def test_deleted_group_is_not_rebalancing():
+    with Lab() as lab:
+        place(lab, range(3))
+        turn(lab, 'first', JOINS, 3)
+        tool(lab, 'groups delete billing')
+        again = confluent_kafka.Consumer(config(
+            lab, 'first', group_id='billing', enable_auto_commit=False))
+        again.assign([confluent_kafka.TopicPartition('orders', 0, 3)])
+        fetches_from(again, 1)
+        place(lab, range(3))
+        read(again, 3)
+        time.sleep(2.5)
+        same('is rebalancing' in lab.judge()['report'], False)
+        again.close()
+
+
 def test_wait_before_a_handover_to_assign_counts():
     with Lab() as lab:
         half_read(lab, JOINS)

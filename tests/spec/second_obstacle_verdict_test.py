@@ -95,6 +95,18 @@ class SecondObstacle(Case):
                          faults=[fault(5, 'loss', {'from': 'clients', 'share': '100%'}, seconds)])
             self.wait(result, 'without_writes', least, most, 'TCP retransmission', setting)
 
+    def test_a_stall_that_follows_at_once_hides_the_failover(self):
+        # The new leader serves one last fetch, and then has too few replicas for new records.
+        reader = {'consumer': {'assign': 't', 'config': {'fetch.min.bytes': 5000}}}
+        for min_isr, stalls, named in (2, 2, False), (1, 1, True):
+            topic = {'name': 't', 'replication.factor': 2,
+                     'config': {'min.insync.replicas': min_isr}}
+            result = run(topics=[topic], clients=[producer(), reader], phases=[{'chaos': '90s'}],
+                         faults=[fault(25.8, 'disk error', {'target': 'leader(t-0)'})])
+            wait = result['availability']['without_reads'][0]
+            self.assertEqual((len(wait['stretches']), 'broker.session.timeout.ms' in str(wait)),
+                             (stalls, named))
+
     def test_no_isr_shrinks_without_a_controller(self):
         error = {'api': 'Fetch', 'error': 'NOT_LEADER_OR_FOLLOWER'}
         for target, named in ({'target': 'brokers'}, True), ({}, False):
