@@ -34,6 +34,9 @@ struct Client {
   };
   std::map<std::string, Membership> groups;
   std::set<std::string> transactional_ids;
+  [[nodiscard]] bool uses_librdkafka() const {
+    return software.starts_with("librdkafka") || software.starts_with("confluent-kafka");
+  }
   // Its last request of each API to each broker.
   struct Asked {
     Frame request;

@@ -32,10 +32,9 @@ bool keeps_timestamps(std::string_view software) {
 
 // After such a refusal, librdkafka reports success without a retry if a later batch succeeds.
 bool may_be_acked_later(const Attempt& attempt) {
-  const std::string& software = attempt.client->software;
   return attempt.batch.has_producer_id() &&
          protocol::is_retriable(static_cast<ErrorCode>(attempt.error)) &&
-         (software.starts_with("librdkafka") || software.starts_with("confluent-kafka"));
+         attempt.client->uses_librdkafka();
 }
 
 }  // namespace

@@ -139,7 +139,9 @@ void UnsentWrites::look(NodeIndex client, Instant started,
 
 // A client that has never written to the topic is taken for a producer only while it keeps asking.
 Duration UnsentWrites::doubt_of(const std::string& topic, const Interest& interest) const {
-  if (!interest.wrote && !(interest.asked && only_produces(*interest.client))) return {};
+  // Only with librdkafka does `asked` leave out the consumers that have the same client.id.
+  const bool may_produce = only_produces(*interest.client) || interest.client->uses_librdkafka();
+  if (!interest.wrote && !(interest.asked && may_produce)) return {};
   const history::History& history = run_.history();
   const Instant now = run_.world().now(), until = interest.wrote ? now : *interest.asked;
   const Periods known = counted(

@@ -75,6 +75,15 @@ def test_a_topic_never_exists():
         says(in_doubt(lab, write(shop, 6))['report'], 'if it is a producer')
 
 
+def test_a_consumer_with_its_client_id_does_not_hide_a_producer_without_a_topic():
+    with Lab('--topic', 'orders', *MANUAL) as lab:
+        place(lab, range(3))
+        worker = member(lab, 'app', auto_offset_reset='earliest')
+        read(worker, 3)
+        in_doubt(lab, write(impatient(lab, 'app'), 6, topic='dead-letters'))
+        worker.close()
+
+
 def test_a_topic_is_deleted_under_its_producer():
     with Lab('--topic', 'orders', *MANUAL) as lab:
         shop = impatient(lab)
