@@ -1,8 +1,11 @@
 #include "engine/base/hash.hpp"
 
 #include <isa-l/crc.h>
-#define XXH_INLINE_ALL
 #include <xxhash.h>
+// Gives the same hashes with the widest vector instructions that the processor has.
+#if __has_include(<xxh_x86dispatch.h>)
+#include <xxh_x86dispatch.h>
+#endif
 
 namespace logarium {
 namespace {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <string_view>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
@@ -37,25 +36,27 @@ Block::Block(ByteView bytes) {
     stored_ = fresh;
     return;
   }
+  struct Recent {
+    Hash128 hash;
+    std::weak_ptr<const Stored> stored;
+  };
+  thread_local std::array<Recent, kRecentBlocks> recent;
+  const Hash128 hash = hash_bytes_128(bytes);
+  Recent& alike = recent[hash.low % kRecentBlocks];
+  if (alike.hash == hash) stored_ = alike.stored.lock();
+  if (stored_ != nullptr) return;
+
   const int size = static_cast<int>(bytes.size());
   const std::span<char> room = scratch(static_cast<std::size_t>(LZ4_compressBound(size)));
   const int packed_size =
       LZ4_compress_default(text_of(bytes).data(), room.data(), size, static_cast<int>(room.size()));
   ENSURE(packed_size > 0);
-  const std::string_view packed(room.data(), static_cast<std::size_t>(packed_size));
-
-  thread_local std::array<std::weak_ptr<const Stored>, kRecentBlocks> recent;
-  std::weak_ptr<const Stored>& alike = recent[hash_text(packed) % kRecentBlocks];
-  stored_ = alike.lock();
-  if (stored_ != nullptr &&
-      packed == std::string_view(stored_->resident.data(), stored_->resident.size())) {
-    return;
-  }
   const auto fresh = std::make_shared<Stored>();
-  fresh->resident.assign(packed.begin(), packed.end());
+  fresh->resident.assign(room.begin(), room.begin() + packed_size);
   fresh->packed_size = static_cast<std::uint32_t>(packed_size);
   fresh->size = static_cast<std::uint32_t>(size);
-  alike = stored_ = fresh;
+  stored_ = fresh;
+  alike = {hash, fresh};
   queue_for_spill(fresh);
 }
 

@@ -93,7 +93,7 @@ _LIBRARY_HEADERS = [
     ('stb', r'(stb/)?stb_.*\.h'),
     ('fmt', r'fmt/.*'),
     ('isa-l', r'isa-l\.h|isa-l/.*|crc\.h'),
-    ('xxhash', r'xxhash\.h|xxh3\.h'),
+    ('xxhash', r'xxhash\.h|xxh3\.h|xxh_x86dispatch\.h'),
     ('yaml', r'yaml-cpp/.*'),
     ('re2', r're2/.*'),
     ('zlib', r'zlib\.h|zconf\.h'),
