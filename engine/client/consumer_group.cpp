@@ -311,14 +311,22 @@ void Consumer::committed_answered(Context& c, const rpc::Reply& reply) {
       error == ErrorCode::kCoordinatorNotAvailable) {
     group_->link.lose(c, error);
   }
+  const auto offset_of = [&](const Question::About& about) {
+    const Partition& p = partitions_[about.slot];
+    return group != nullptr ? find_committed(group->topics, p.name, p.topic_id)
+                            : find_committed(response->topics, p.name, p.topic_id);
+  };
+  // As in Kafka, one pending offset fails the whole request, so the other partitions wait too.
+  const auto is_pending = [&](const Question::About& about) {
+    const std::optional<Committed> told = offset_of(about);
+    return told && told->error == ErrorCode::kUnstableOffsetCommit;
+  };
+  if (error == ErrorCode::kNone && std::ranges::any_of(question.about, is_pending))
+    error = ErrorCode::kUnstableOffsetCommit;
   for (const Question::About& about : question.about) {
     const TopicPartition& name = partitions_[about.slot].name;
-    std::optional<Committed> told;
-    if (error == ErrorCode::kNone) {
-      const Uuid id = partitions_[about.slot].topic_id;
-      told = group != nullptr ? find_committed(group->topics, name, id)
-                              : find_committed(response->topics, name, id);
-    }
+    const std::optional<Committed> told =
+        error == ErrorCode::kNone ? offset_of(about) : std::nullopt;
     if (!told || told->error != ErrorCode::kNone) {
       again_later(c, about.slot, told ? told->error : error);
       continue;

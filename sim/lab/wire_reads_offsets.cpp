@@ -44,12 +44,18 @@ const checkers::GroupPartition* stored_for(const run::Run& run, const std::strin
 
 template <class Topics>
 void WireReads::hear_offsets(const Client& client, const std::string& group, const Topics& topics) {
+  // Clients ask again for all partitions if one has a pending offset.
+  const bool unstable = std::ranges::any_of(topics, [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, [](const auto& one) {
+      return one.error_code == protocol::ErrorCode::kUnstableOffsetCommit;
+    });
+  });
   for (const auto& topic : topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref) continue;
       Hint& hint = hints_[{client.node, *ref}];
-      hint.unstable = one.error_code == protocol::ErrorCode::kUnstableOffsetCommit;
+      hint.unstable = unstable;
       if (one.error_code != protocol::ErrorCode::kNone) continue;
       interrupted_.erase({client.node, *ref});
       doubts_.start_known(client.node, *ref);

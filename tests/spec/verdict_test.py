@@ -277,6 +277,9 @@ class Waits(Case):
 class Readers(Case):
     def test_work_on_other_partitions_does_not_split_a_stall(self):
         story = json.loads((SCENARIOS / 'use-cases/fraud-detection.json').read_text())
+        # The survivor keeps its own partitions, and works on them.
+        next(one for one in story['clients'] if 'copier' in one)['copier'].update(
+            assignor='cooperative-sticky')
         result = run('--set', 'transaction.timeout.ms=60s', **story)
         self.wait(result, 'without_reads', 60, 71, 'pending offsets', 'transaction.timeout.ms')
         stall = result['availability']['without_reads'][0]
