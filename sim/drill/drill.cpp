@@ -74,26 +74,6 @@ ClientImpact impact_on(const Measured& measured, const std::string& topic) {
   return found == measured.topics.end() ? ClientImpact{} : found->second;
 }
 
-// A power loss takes the last seconds of a log, of which a sample may have no record.
-// Empty when a run that shows no loss in the topic can be trusted.
-std::string sampling_doubt(const Drill& drill, const Failure& failure, const std::string& name,
-                           const Layout::Topic& topic) {
-  if (drill.steady.sample == 1 || !topic.written || !topic.depends_on(failure.without_power))
-    return {};
-  return fmt::format(
-      "all replicas of a partition of {} lost power, and the sample may miss a loss; run with "
-      "--sample 1",
-      name);
-}
-
-void doubt_sampled_pass(const Drill& drill, const Failure& failure, Measured& measured) {
-  for (const auto& [name, topic] : drill.layout.topics) {
-    if (measured.verdict != run::Verdict::kPass) return;
-    measured.reason = sampling_doubt(drill, failure, name, topic);
-    if (!measured.reason.empty()) measured.verdict = run::Verdict::kInconclusive;
-  }
-}
-
 // Whether the failure can show the topic's risk. One that takes no broker's power hits one at a
 // time.
 bool exposes(const Failure& failure, const Layout& layout, const Layout::Topic& topic) {
@@ -182,10 +162,12 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
   }
   test.loses_all_replicas = risk.fixed.depends_on(drill.failures[test.failure].without_power);
   // A run that ends with an explained loss has still measured its waits.
-  if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0) {
+  const bool may_miss_loss = std::ranges::any_of(
+      measured.possible_losses, [&](const auto& one) { return one.second == measured.reason; });
+  if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0 && !may_miss_loss) {
     test.problem = measured.reason;
-  } else if (test.after.lost == 0) {
-    test.problem = sampling_doubt(drill, drill.failures[test.failure], risk.topic, risk.fixed);
+  } else if (test.after.lost == 0 && measured.possible_losses.contains(risk.topic)) {
+    test.problem = measured.possible_losses.at(risk.topic);
   }
   const Findings::FixTest::Waits waits = test.waits();
   if (test.problem.empty() && test.after.missing() == test.before.missing()) {
@@ -196,19 +178,21 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
 
 // However well a topic is replicated, clients wait for a lost broker until its session and their
 // requests time out. A fix can show its gain only in a failure that lasts much longer. A client may
-// try several lost brokers in turn.
+// try several lost brokers in turn, and an application that writes and reads waits for both.
 Duration length_to_show_gain(const scenario::Model& model, std::int64_t lost_brokers = 1) {
   const auto value = [](const scenario::ConfigMap& config, const char* name) {
     return milliseconds(scenario::config_number(config, name, 0));
   };
   Duration timeout = std::max(value(model.cluster.config, "broker.session.timeout.ms"),
                               value(model.cluster.config, "zookeeper.session.timeout.ms"));
+  bool in_turn = lost_brokers > 1;
   for (const scenario::Client& client : model.clients) {
+    in_turn = in_turn || (client.kind != scenario::ClientKind::kProducer &&
+                          client.kind != scenario::ClientKind::kConsumer);
     timeout = std::max({timeout, value(client.config, "request.timeout.ms"),
                         value(client.producer_config, "request.timeout.ms")});
   }
-  return std::max(timeout, milliseconds(ClientConfig{}.request_timeout_ms)) *
-         (lost_brokers > 1 ? 4 : 2);
+  return std::max(timeout, milliseconds(ClientConfig{}.request_timeout_ms)) * (in_turn ? 4 : 2);
 }
 
 bool is_shorter(const Failure& failure, Duration length) {
@@ -324,6 +308,11 @@ void note_unused_internal_topics(Drill& drill) {
         "with {}={} and {}={} the loss of one {} can stop {}; this scenario has none to show it",
         name, factor, min_name, min_isr, factor > min_isr ? "rack" : "broker", users));
   };
+  if (const auto state = drill.layout.topics.find(std::string(txn::kStateTopic));
+      state != drill.layout.topics.end() && state->second.in_use.empty())
+    drill.notes.emplace_back(
+        "no client has transactions, so waits for __transaction_state do not show; a client "
+        "\"transfers\" or \"copier\" shows them");
   add(txn::kStateTopic, "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
       2, "transactions");
   add(group::kOffsetsTopic, "offsets.topic.replication.factor", "min.insync.replicas", 1,
@@ -453,10 +442,8 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
   for (std::size_t i = 0; i < drill.failures.size(); ++i)
     jobs.push_back({i, false, {{}, options.plots}});
   Findings findings;
-  for (auto& [number, measured] : run_round(drill, jobs, "failures", options)) {
-    doubt_sampled_pass(drill, drill.failures[number], measured);
+  for (auto& [number, measured] : run_round(drill, jobs, "failures", options))
     findings.rows.push_back({number, std::move(measured)});
-  }
   findings.complete = findings.rows.size() == jobs.size();
   std::stable_sort(findings.rows.begin(), findings.rows.end(), [](const auto& a, const auto& b) {
     return std::pair(severity(a.measured), a.failure != 0) >

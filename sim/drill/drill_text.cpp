@@ -122,6 +122,11 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
     out += fmt::format("; {} committed records are lost instead of {}", test.after.explained_losses,
                        test.before.explained_losses);
   }
+  if (test.after.partitions > test.before.partitions &&
+      2 * test.after.partition_ms > 3 * test.before.partition_ms) {
+    out += fmt::format("\n{:13}but {} partitions wait instead of {}", "", test.after.partitions,
+                       test.before.partitions);
+  }
   if (!test.helps() && !test.after.cause.empty())
     out += fmt::format("\n{:13}with the fix, {}", "", printable(test.after.cause));
   return out;

@@ -15,6 +15,7 @@
 #include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/judge/remarks.hpp"
+#include "sim/judge/sampled_losses.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/scenario/clients.hpp"
 
@@ -25,8 +26,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
                                    cause, stalls_transactions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
-                                   outage_ms, errors, records, any_acked, p99_write_ms,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, possible_losses, digest, all, topics,
+                                   failed, outage_ms, errors, records, any_acked, p99_write_ms,
                                    p99_end_to_end_ms, causes, exits, settings, owners, trials,
                                    plots)
 
@@ -252,6 +253,8 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
     if (one.kind == run::Milestones::Entry::Kind::kExited)
       out.exits[one.detail].insert(run.world().name(*one.node));
   }
+  for (const auto& [topic, doubt] : run::possible_losses(run))
+    out.possible_losses[topic] = doubt.text();
   run::Evidence evidence;
   evidence.warm_up = warm_up;
   return run::judge(run, evidence);

@@ -21,6 +21,7 @@
 #include "sim/judge/refusals.hpp"
 #include "sim/judge/remarks.hpp"
 #include "sim/judge/sampled.hpp"
+#include "sim/judge/sampled_losses.hpp"
 #include "sim/judge/silence.hpp"
 #include "sim/judge/uncounted.hpp"
 #include "sim/judge/unobserved.hpp"
@@ -325,6 +326,9 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
   const Excess much = too_much(outcome, run, counter);
   const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
+  if (!lost && outcome.expected == to_string(Verdict::kPass)) {
+    for (const auto& [topic, doubt] : possible_losses(run)) little.push_back(doubt);
+  }
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
   const std::vector<Reason> unjudged = not_judged(outcome);
   if (outcome.violation_count > 0 || lost) {

@@ -29,6 +29,25 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_a_fix_for_transactions_is_tested_in_a_failure_that_outlasts_two_timeouts(self):
+        log = {**TWO, 'name': '__transaction_state', 'partitions': 3,
+               'assignment': [[1, 2], [2, 3], [3, 1]]}
+        bank = {'topic': 't', 'rate': '4/s',
+                'producer config': {'transactional.id': 'pay-1', 'transaction.timeout.ms': 10000}}
+        layout = {'cluster': {'racks': ['a', 'b', 'c']}, 'topics': [{**TWO, 'partitions': 3}, log]}
+        for seed in '1', '2', '3':
+            text = report('rack', '--seed', seed, clients=[{'transfers': bank}], **layout)
+            self.assertRegex(text, r'tested \(.*\): __transaction_state waits')
+            self.assertNotIn('no client has transactions', text)
+        self.assertIn('no client has transactions', report('disk', '--no-advice', **layout))
+
+    def test_a_fix_that_makes_more_partitions_wait_says_so(self):
+        def advice(min_isr):
+            return report('broker', topics=[{'name': 't', 'assignment': [[1], [2]]}],
+                          cluster={'brokers': 2, 'config': {'min.insync.replicas': min_isr}})
+        self.assertIn('but 2 partitions wait instead of 1', advice(2))
+        self.assertNotIn('partitions wait instead of', advice(1))
+
     def test_new_records_with_acks_one_wait_for_a_leader_and_then_for_replicas(self):
         scenario = {'cluster': {'racks': ['a', 'a', 'b']},
                     'topics': [{**TWO, 'partitions': 1, 'assignment': [[1, 2, 3]]}],

@@ -21,6 +21,24 @@ class Doubts(unittest.TestCase):
         self.assertEqual(sampled['verdict'], 'inconclusive')
         self.assertIn('not judged', str(sampled['reasons']))
 
+    def test_a_loss_that_the_sample_has_no_record_of(self):
+        def verdicts(replicas, fault, **cluster):
+            case = {'cluster': cluster, 'topics': [{'name': 't', 'assignment': [replicas]}],
+                    'clients': [load(1)], 'duration': '60s',
+                    'faults': [{'at': '10s', 'for': '20s', fault: ['broker(1)', 'broker(2)']}]}
+            return run(**case)['verdict'], run('--sample', '100', **case)['verdict']
+        for cluster in {}, {'elr': False}, {'metadata': 'zookeeper'}:
+            for replicas in [1], [1, 2]:
+                self.assertEqual(verdicts(replicas, 'power loss', **cluster),
+                                 ('fail', 'inconclusive'), (cluster, replicas))
+
+    def test_a_failure_that_loses_nothing_leaves_no_doubt(self):
+        for replicas, fault in ([1, 2, 3], 'power loss'), ([1, 2], 'crash'), ([1], 'stop'):
+            result = run('--sample', '10', topics=[{'name': 't', 'assignment': [replicas]}],
+                         clients=[load(100)], duration='90s',
+                         faults=[{'at': '10s', 'for': '20s', fault: ['broker(1)', 'broker(2)']}])
+            self.assertEqual(result['verdict'], 'pass', fault)
+
     def test_a_backlog_that_takes_many_round_trips(self):
         topic = {'name': 't', 'partitions': 6, 'config': {'min.insync.replicas': 3}}
         case = {'topics': [topic], 'network': {'latency': '10ms'}, 'duration': '105s',
