@@ -106,6 +106,11 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
     const std::string& value = lower == "true" || lower == "false" ? lower : text;
     if (is_about_security(name)) {
       notes.add(kLeftOut, "all security configs; the scenario has no authentication or encryption");
+    } else if ((name == "transactional.id" && !value.empty() && value != "null") ||
+               (name == "processing.guarantee" && lower.starts_with("exactly_once"))) {
+      notes.add(kLeftOut,
+                "transactions, so waits for their coordinator do not show; to see them, add a "
+                "client \"transfers\" or \"copier\"");
     } else if (is_simulated(kind, name)) {
       if (name == "auto.offset.reset" && lower == "none") {
         notes.add(kLeftOut, "auto.offset.reset=none, since simulated groups start without offsets");
@@ -117,7 +122,7 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
         notes.add(kLeftOut, "configs whose value a scenario does not accept", name);
       }
     } else if (looks_like_config(name, value) || scenario::has_no_effect(name) ||
-               scenario::is_of_servers(name)) {
+               scenario::is_of_servers(name) || scenario::has_config(kind, name)) {
       notes.add(kLeftOut, "configs that are not simulated", name);
     } else if (const std::string hidden = config_within(kind, name + '=' + value);
                !hidden.empty()) {

@@ -119,6 +119,12 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
   facts.notes.add(Notes::Kind::kAssumed,
                   "servers behave as Kafka 4 and start at once, on the default network and disks; "
                   "preferred replicas lead, and logs are empty at the start");
+  if (const auto quick = model.cluster.config.find("logarium.quick.restart.enable");
+      quick != model.cluster.config.end() && quick->second.text == "true")
+    facts.notes.add(
+        Notes::Kind::kMapped,
+        "the logarium.* configs of \"serve\" make restarts quicker than Kafka's; remove "
+        "them to simulate Kafka");
   Imported out{"", summary_of(model), facts.notes.lines()};
   for (const std::string& note : out.notes) out.text += comment_text(note);
   out.text += scenario::write(model);

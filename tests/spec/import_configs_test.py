@@ -36,6 +36,19 @@ class KafkaConfigs(unittest.TestCase):
     setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
     arguments, imported = import_test.Import.arguments, import_test.Import.imported
 
+    def test_transactions_that_are_left_out_get_a_note(self):
+        for line, noted in (('transactional.id=pay-1', True), ('transactional.id=', False),
+                            ('processing.guarantee=exactly_once_v2', True),
+                            ('processing.guarantee=at_least_once', False)):
+            self.imported(CLEAN, clients=[f'acks=all\n{line}\n'])
+            self.assertEqual('left out: transactions' in self.notes, noted, self.notes)
+            self.assertNotIn('misspelling', self.notes)
+
+    def test_the_quick_restarts_of_serve_get_a_note(self):
+        for value in 'true', 'false':
+            self.imported(CLEAN, servers=[f'{FILE}logarium.quick.restart.enable={value}\n'])
+            self.assertEqual("quicker than Kafka's" in self.notes, value == 'true', self.notes)
+
     def test_a_dynamic_default_overrides_a_file_in_any_order(self):
         for listing in DEFAULT, ALL, f'Configs for default brokers are {MIN_ISR}=2\n':
             for servers in ([FILE, listing], [listing, FILE], [FILE + listing],
