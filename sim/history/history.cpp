@@ -202,6 +202,7 @@ Waiter& History::waiter(WriterId writer, PartitionRef ref) {
 
 std::vector<History::Touched> History::take_touched() {
   ++round_;
+  for (Touched& one : touched_) one.waiter = &partition_at(one.partition).waiters[one.writer];
   return std::exchange(touched_, {});
 }
 
@@ -470,17 +471,29 @@ void History::offset_commit_failed(const Committer& who, protocol::ErrorCode err
   const std::uint64_t deliveries = who.client < deliveries_.size() ? deliveries_[who.client] : 0;
   Refusals& refusals = refusals_.try_emplace(who, Refusals{since, deliveries}).first->second;
   if (refusals.first < waiter.last_success()) refusals = {since, deliveries};
-  if (std::exchange(refusals.deliveries, deliveries) == deliveries) return waiter.stop();
-  waiter.failed(refusals.first, now);
+  if (std::exchange(refusals.deliveries, deliveries) != deliveries)
+    return waiter.failed(refusals.first, now);
+  if (error != protocol::ErrorCode::kUnknownMemberId || waiter.failures().length() <= kStall)
+    return waiter.stop();
+  expelled_.insert(who);
 }
 
 void History::offset_commit_succeeded(const Committer& who, Instant since, Instant now) {
   Waiter& waiter = commit_waiter(who);
   if (waiter.failing()) waiter.failed(since, now);
   waiter.succeeded(since, now);
+  std::erase_if(expelled_, [&](const Committer& other) {
+    if (other.key != who.key) return false;
+    if (Waiter& own = commit_waiter(other); own.failing()) {
+      own.failed(now, now);
+      own.stop();
+    }
+    return true;
+  });
 }
 
 void History::committer_stopped(const Committer& who, Instant last_look) {
+  if (expelled_.erase(who) > 0) commit_waiter(who).stop();
   commit_waiter(who).interrupt({last_look});
   refusals_.erase(who);
 }

@@ -99,6 +99,7 @@ struct Reader {
     std::int64_t count = 0;
     Duration longest, limit;
     bool lately = false;  // the last one that followed records was late
+    Instant until{0};     // rebalances follow from them, also if other members poll in time
   };
   LatePolls late_polls = {};
   // The group from whose offsets it started. Without a commit it may only be looking at the topic.
@@ -263,6 +264,7 @@ class History {
   struct Touched {
     WriterId writer = 0;
     PartitionRef partition;
+    const Waiter* waiter = nullptr;  // set by take_touched()
   };
   [[nodiscard]] std::vector<Touched> take_touched();
   void acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now);
@@ -326,7 +328,8 @@ class History {
   void owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }
   // A refusal because its partitions go to other members ends a member's wait, unless it keeps
-  // getting records and commits none of them.
+  // getting records and commits none of them. If it has lost its place while the commit was
+  // stalled, its offsets wait until any member of the group commits.
   void offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
                             Instant now);
   // Offsets whose commit had failed have waited until now.
@@ -403,7 +406,8 @@ class History {
     std::uint64_t deliveries = 0;  // to the client, at the last one
   };
   std::map<Committer, Refusals> refusals_;
-  std::vector<std::uint64_t> deliveries_;                           // by ClientId
+  std::set<Committer> expelled_;           // they lost their place during a stalled commit
+  std::vector<std::uint64_t> deliveries_;  // by ClientId
   std::map<std::string, std::vector<PartitionRef>> former_topics_;  // the last that was deleted
   std::map<TopicPartition, PartitionRef> newest_;
   Transactional transactional_;

@@ -31,6 +31,13 @@ namespace {
 
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kIdleLookInterval = milliseconds(250);  // while nobody waits
+// While more parties wait, those with a steady cause are asked less often, and when the cluster
+// changes.
+constexpr std::size_t kManyParties = 500;
+constexpr Duration kFullLookInterval = milliseconds(400);
+constexpr NoteSet kOfClusterChanges =
+    NoteSet::of<note::FaultBegan, note::FaultEnded, note::ProcessStarted, note::ProcessEnded,
+                note::PartitionCommitted, note::ControllerActive, note::GroupStateChanged>();
 constexpr Duration kWorthBlaming = milliseconds(200);
 constexpr Duration kRefusalHolds = seconds(3);  // longer than the retry backoff of real clients
 
@@ -292,6 +299,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     for (const world::LostMessage& lost : *event.lost) on_lost(scene, lost);
   }
   for (const Note& note : event.effects->notes) {
+    if (kOfClusterChanges.has(note.index())) next_full_look_ = event.time;
     if (kWithClues.has(note.index())) on_note(scene, event.node, note);
     if (RenewedSessions::kNotes.has(note.index())) sessions_.on_note(scene, event.node, note);
     if (note.is<note::ErrorInjected>()) on_injected(event, note);
@@ -414,6 +422,17 @@ void CauseLog::add(const Party& party, const Cause& found, Instant now) {
   next_look_ = now + kLookInterval;
 }
 
+template <class Find>
+void CauseLog::ask(const Party& party, Instant now, const Find& find) {
+  ++asked_;
+  std::vector<Phase>* known = full_look_ ? nullptr : &seen_.get(party).value;
+  const bool steady = known != nullptr && !known->empty() && known->back().to >= last_look_ &&
+                      now - known->back().from > history::kStall;
+  if (!steady) return add(party, find(), now);
+  known->back().to = now;
+  next_look_ = now + kLookInterval;
+}
+
 // A real client's record may be waiting unseen; its timestamp will show that later.
 void CauseLog::look_at_all_writers(const Scene& scene, const history::History& history,
                                    const Blame& blame) {
@@ -477,15 +496,19 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   clues_.crashing = feed.crashing();
   const Blame blame(scene, history, clues_, real);
   next_look_ = now + kIdleLookInterval;
+  full_look_ = std::exchange(asked_, 0) <= kManyParties || now >= next_full_look_;
+  if (full_look_) next_full_look_ = now + kFullLookInterval;
   add_blocked_transactions(scene, feed, blame);
   const std::vector<history::History::Touched> touched = history.take_touched();
   if (real != nullptr) {
     look_at_all_writers(scene, history, blame);
   } else {
-    for (const auto& [writer, ref] : touched) {
-      if (!history.partitions().at(ref).waiters.at(writer).waited_after(last_look_)) continue;
-      const NodeIndex client(history.writers()[writer].client);
-      add({Kind::kWriter, writer, ref}, blame.or_setback(client, blame.of_write(writer, ref)), now);
+    for (const history::History::Touched& one : touched) {
+      if (!one.waiter->waited_after(last_look_)) continue;
+      ask({Kind::kWriter, one.writer, one.partition}, now, [&] {
+        const NodeIndex client(history.writers()[one.writer].client);
+        return blame.or_setback(client, blame.of_write(one.writer, one.partition));
+      });
     }
   }
   look_at_full_buffers(history, blame, now);
@@ -512,7 +535,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     // A real client's next attempt will show whether its transaction is waiting now.
     const bool may_wait = who.kind == history::Committer::Kind::kTransactions && waiter.failing();
     if (may_wait || waiter.waited_after(last_look_)) {
-      add(party_of(who), blame.of_commit(who), now);
+      ask(party_of(who), now, [&blame, committer = &who] { return blame.of_commit(*committer); });
     } else if (history.owes_commit(who)) {
       // Its next commit will show whether this time counts. That is no reason to look more often.
       const Instant next = next_look_;

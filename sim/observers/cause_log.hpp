@@ -69,6 +69,9 @@ class CauseLog {
   void look_at_all_writers(const Scene& scene, const history::History& history, const Blame& blame);
   void look_at_full_buffers(const history::History& history, const Blame& blame, Instant now);
   void add(const Party& party, const Cause& found, Instant now);
+  // Adds the cause that `find` returns, unless this look takes the party's last cause to go on.
+  template <class Find>
+  void ask(const Party& party, Instant now, const Find& find);
 
   struct Member {
     GroupRef group;
@@ -86,6 +89,9 @@ class CauseLog {
   std::map<NodeIndex, Clues::Answer>
       producer_ids_;  // a real client's last response, after an error
   Instant last_look_{0}, next_look_{0}, next_buffers_{0};
+  std::size_t asked_ = 0;  // parties, in the last look
+  Instant next_full_look_{0};
+  bool full_look_ = true;
 };
 
 // Whether it is a response of SASL with an error.
