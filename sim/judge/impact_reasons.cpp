@@ -40,6 +40,8 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (tail &&
       (why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kRebalance))
     return false;
+  // The session began before the wait, so a shorter one cuts even a short wait.
+  if (why == Why::kRestartedReplica) return reason.lasted >= kStall;
   // Several short pauses mean that attempts failed, and more of them would have failed, too.
   if (why == Why::kReconnectBackoff && milliseconds(advice.value) <= kStall &&
       reason.lasted > kStall * 3 / 2)
@@ -120,6 +122,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   Duration timed_out;  // the part of that which request.timeout.ms ends, so it does not hide that
   Duration sessions;  // the part that dead members' sessions take, which a new coordinator restarts
   Duration of_producer;  // the part that a transaction's producer waits, which an abort cuts short
+  Duration restarted;    // the part that restarted replicas take, which a lower min ISR also saves
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
     const bool of_request = phase->cause.advice.setting == "request.timeout.ms";
     auto known = std::find_if(out.begin(), out.end(),
@@ -132,6 +135,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       hidden.push_back(hiding - (is_behind_transaction(phase->cause.why) ? of_producer
                                  : of_request                            ? timed_out
                                  : restarts                              ? sessions
+                                 : is_under_min_isr(phase->cause.why)    ? restarted
                                                                          : Duration{}));
       advised.emplace_back();
     }
@@ -167,6 +171,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       if (phase->cause.step == Cause::Step::kTransaction)
         of_producer = of_producer + (phase->to - phase->from);
       if (is_member_gone(phase->cause.why)) sessions = sessions + (phase->to - phase->from);
+      if (phase->cause.why == Why::kRestartedReplica)
+        restarted = restarted + (phase->to - phase->from);
     }
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
@@ -222,8 +228,12 @@ void join_throttled(std::vector<Phase>& phases) {
   }
   for (std::size_t i = 1; i < phases.size(); ++i) {
     const Cause& before = phases[i - 1].cause;
-    if (before.why == Why::kThrottledOutOfIsr && phases[i].cause.why == Why::kUnderMinIsr &&
-        phases[i].cause.via == before.via && phases[i].to - phases[i].from <= kStall * 2)
+    // The replica needs a moment to rejoin the ISR. A restarted one first has to register again.
+    const Duration tail = before.why == Why::kThrottledOutOfIsr  ? kStall * 2
+                          : before.why == Why::kRestartedReplica ? kStall * 3
+                                                                 : Duration{};
+    if (tail.ns > 0 && phases[i].cause.why == Why::kUnderMinIsr &&
+        phases[i].cause.via == before.via && phases[i].to - phases[i].from <= tail)
       phases[i].cause = before;
   }
 }
@@ -237,7 +247,7 @@ void without_past_failures(std::vector<Phase>& phases) {
       silent_until = to;
     if (is_short_timeout(why) && silent_until && to - *silent_until <= kStall * 2)
       cause = {.why = Why::kRetryBackoff, .step = cause.step};
-    if (why == Why::kUnderMinIsr) short_until = to;
+    if (is_under_min_isr(why)) short_until = to;
     if (why == Why::kRefused && cause.error == protocol::ErrorCode::kNotEnoughReplicas &&
         short_until && to - *short_until <= kStall * 3 / 2)
       cause = {.why = Why::kRetryBackoff, .error = cause.error, .step = cause.step};

@@ -260,6 +260,11 @@ void add_narrow_limits(Outcome& outcome, const scenario::Expect& expect) {
     outcome.remarks.emplace_back(
         "each output of a copier is a record of its own; only a limit on \"inputs doubled\" finds "
         "an input with several outputs");
+  if (!outcome.impact.unreplicated.empty() && !limits("seconds without replication") &&
+      (limits("seconds without reads") || limits("partition-seconds without reads")))
+    outcome.remarks.emplace_back(
+        "a limit on seconds without reads leaves out records above the high watermark; a limit on "
+        "\"seconds without replication\" finds those");
 }
 
 // A real producer shows its records only when it sends them.

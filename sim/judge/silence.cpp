@@ -164,7 +164,7 @@ void add_longest_cause(const Impact& impact, const Group& group,
   if (wait == impact.unacknowledged.end()) return;
   const Impact::Reason& longest = wait->reasons.front();
   const Cause& cause = longest.cause;
-  const bool refused = cause.error != ErrorCode::kNone || cause.why == Why::kUnderMinIsr;
+  const bool refused = cause.error != ErrorCode::kNone || is_under_min_isr(cause.why);
   if (!is_vague(cause) && (!refused || reasons.empty())) reasons.push_back(longest.text);
 }
 

@@ -339,6 +339,8 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
                                std::ranges::none_of(scene_.driver.plan().model.topics, overrides);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
   const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, leader);
+  if (auto cause = held_back ? std::nullopt : awaits_restarted(partition, min_isr - in_sync))
+    return cause;
   Cause cause{held_back ? Why::kThrottledOutOfIsr : Why::kUnderMinIsr,
               held_back ? held_back : leader,
               Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
@@ -350,6 +352,23 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
   }
   cause.recovering = !held_back && all_replicas_run(partition);
   return cause.recovering ? with_frozen_isr(cause, leader) : cause;
+}
+
+// Empty unless the last of the `missing` replicas is one that waits for its old session.
+std::optional<Cause> Blame::awaits_restarted(const PartitionState& partition,
+                                             std::int64_t missing) const {
+  const std::vector<NodeIndex> waiting = restarted(partition);
+  if (waiting.empty()) return std::nullopt;
+  // One that has registered again is about to rejoin.
+  missing -= std::ranges::count_if(partition.replicas, [&](NodeId id) {
+    const checkers::NodeState* node = scene_.state.server(id);
+    return node != nullptr && !partition.in(partition.isr, id) &&
+           node->registration_changed > node->started && !node->silent &&
+           !loses_session(*scene_.state.server_index(id));
+  });
+  if (missing < 1 || missing > std::ssize(waiting)) return std::nullopt;
+  const NodeIndex last = waiting[static_cast<std::size_t>(missing - 1)];
+  return Cause{Why::kRestartedReplica, last, session_timeout(last)};
 }
 
 Cause Blame::with_frozen_isr(Cause cause, NodeIndex leader) const {
@@ -365,6 +384,7 @@ Cause Blame::with_frozen_isr(Cause cause, NodeIndex leader) const {
 
 Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
   Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
+  if (partition.replicas.size() == 1) cause.detail = "the replication factor is 1";
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
   // A broker can lead once it has recovered its logs.
   for (const NodeId id : partition.replicas) {
@@ -392,20 +412,40 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
                     std::min<std::int64_t>(interval / 2, 2000)};
     return cause;
   }
-  const controller::Sessions* sessions = sessions_at(scene_.world, active);
-  if (sessions == nullptr || config_of(active).logarium_quick_restart_enable) return cause;
-  // KAFKA-19047: the session of a broker outlives its controlled shutdown.
-  for (const NodeId id : partition.replicas) {
-    const checkers::NodeState* node = scene_.state.server(id);
-    const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
-    if (!eligible || node == nullptr || !node->up || node->registration_changed > node->started ||
-        !sessions->fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
-      continue;
-    cause.node = scene_.state.server_index(id);
-    cause.advice = session_timeout(cause.node);
+  for (const NodeIndex node : restarted(partition)) {
+    const NodeId id = scene_.world.node_id(node);
+    if (!partition.in(partition.isr, id) && !partition.in(partition.elr, id)) continue;
+    cause.node = node;
+    cause.advice = session_timeout(node);
+    cause.detail = {};
     break;
   }
   return cause;
+}
+
+// KAFKA-19047: the session of a broker outlives its controlled shutdown.
+std::vector<NodeIndex> Blame::restarted(const PartitionState& partition) const {
+  std::vector<NodeIndex> out;
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  const controller::Sessions* sessions = sessions_at(scene_.world, active);
+  if (sessions == nullptr || config_of(active).logarium_quick_restart_enable) return out;
+  for (const NodeId id : partition.replicas) {
+    const checkers::NodeState* node = scene_.state.server(id);
+    if (node == nullptr || !node->up || node->registration_changed > node->started) continue;
+    const NodeIndex index = *scene_.state.server_index(id);
+    if (loses_session(index)) continue;
+    // When the session has ended, the broker still waits for its next attempt to register.
+    const Instant ended =
+        node->registration_changed + milliseconds(config_of(active).broker_session_timeout_ms);
+    const Duration retry = milliseconds(2 * config_of(index).broker_heartbeat_interval_ms);
+    const bool retries = node->orderly && node->fenced && !node->silent && node->started < ended &&
+                         scene_.world.now() <= ended + retry;
+    if (retries || sessions->fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
+      out.push_back(index);
+  }
+  std::ranges::stable_sort(
+      out, {}, [this](NodeIndex node) { return scene_.state.node(node).registration_changed; });
+  return out;
 }
 
 // For the active controller: registered, unfenced and not shutting down.

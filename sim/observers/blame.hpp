@@ -194,6 +194,10 @@ class Blame {
   [[nodiscard]] std::optional<Cause> without_coordinator(const history::Reader& reader) const;
   [[nodiscard]] std::optional<Cause> under_min_isr(const PartitionState& partition,
                                                    NodeIndex leader) const;
+  // The replicas that wait for their old session to expire, in the order in which they will return.
+  [[nodiscard]] std::vector<NodeIndex> restarted(const PartitionState& partition) const;
+  [[nodiscard]] std::optional<Cause> awaits_restarted(const PartitionState& partition,
+                                                      std::int64_t missing) const;
   [[nodiscard]] bool is_cut_from_quorum(NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> cannot_rejoin(const PartitionState& partition,
                                                    NodeIndex leader, std::int64_t missing) const;

@@ -42,7 +42,7 @@ bool is_offset_ahead(const Scene& scene, const std::string& group,
 std::optional<Cause> Blame::late_polls_in(const std::string& group) const {
   for (const history::Reader& reader : history_.readers()) {
     const history::Reader::LatePolls& late = reader.late_polls;
-    if (reader.group != group || !late.lately) continue;
+    if (reader.group != group || (!late.lately && scene_.world.now() > late.until)) continue;
     return Cause{Why::kLatePolls,
                  {},
                  {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
@@ -218,10 +218,11 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
       (cause.advice.setting.empty() || !reaches_any(*owner)))
     cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
-  const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
-                       cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
-                       cause.why == Why::kSlowMember || cause.why == Why::kStoppedPolling;
-  return follows && reader.late_polls.lately ? *late_polls_in(reader.group) : cause;
+  const bool follows = (cause.why == Why::kBusy && reader.late_polls.lately) ||
+                       cause.why == Why::kRebalance || cause.why == Why::kNoOwner ||
+                       cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember ||
+                       cause.why == Why::kStoppedPolling;
+  return follows ? late_polls_in(reader.group).value_or(cause) : cause;
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
@@ -278,7 +279,7 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
     work = in_step(of_transaction(client), Cause::Step::kTransaction);
   // A request that takes its usual time is part of the work.
   const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
-  if (work.why == Why::kUnderMinIsr || work.why == Why::kCannotRejoin ||
+  if (is_under_min_isr(work.why) || work.why == Why::kCannotRejoin ||
       work.why == Why::kCorruptBatch || (!usual && !work.advice.setting.empty()))
     return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.

@@ -31,6 +31,13 @@ std::optional<NodeIndex> classic_leader(const Scene& scene, const std::string& n
   return scene.groups.node_of(member_ref(group->members().leader_id()));
 }
 
+std::optional<NodeIndex> last_owner(const Scene& scene, GroupRef group, PartitionRef partition) {
+  const auto costs = scene.groups.groups().find(group);
+  if (costs == scene.groups.groups().end()) return std::nullopt;
+  const auto shared = costs->second.partitions.find(partition);
+  return shared == costs->second.partitions.end() ? std::nullopt : shared->second.last;
+}
+
 // Whether the group's last rebalance began without members, and has not been restarted since.
 // A coordinator that has lost records may have loaded a former member, which does not join.
 bool began_empty(const Scene& scene, const checkers::GroupState& state) {
@@ -136,11 +143,7 @@ Advice metadata_age(const ConsumerConfig& config) {
 Cause Blame::of_group(const history::Reader& reader, const PartitionState& partition) const {
   const GroupRef ref = group_ref(reader.group);
   const checkers::GroupState* group = scene_.state.groups().find(ref);
-  std::optional<NodeIndex> last;
-  if (const auto costs = scene_.groups.groups().find(ref); costs != scene_.groups.groups().end()) {
-    const auto shared = costs->second.partitions.find(partition.ref);
-    if (shared != costs->second.partitions.end()) last = shared->second.last;
-  }
+  const std::optional<NodeIndex> last = last_owner(scene_, ref, partition.ref);
   Cause idle{Why::kNotRunning};
   bool any = false;
   for (const history::ClientId id : reader.clients) {
@@ -213,13 +216,15 @@ Cause Blame::or_unnoticed(const history::Reader& reader, const PartitionState& p
 }
 
 // A member takes part in a rebalance only when it polls. With KIP-848 it then also takes the
-// partitions that a stable group has given it.
+// partitions that a stable group has given it. A cooperative one then starts the rebalance for
+// those that it has given up.
 std::optional<Cause> Blame::slow_member(const history::Reader& reader,
                                         const checkers::GroupState& group, PartitionRef ref) const {
   for (const NodeIndex member : members_of(reader).slow) {
     const ConsumerConfig& config = *consumer_config(member);
-    const bool untaken = config.has_newer_protocol() && group.find(ref) != nullptr &&
-                         group.find(ref)->owners.empty();
+    const bool untaken =
+        group.find(ref) != nullptr && group.find(ref)->owners.empty() &&
+        (config.has_newer_protocol() || last_owner(scene_, group.ref, ref) == member);
     if ((group.state == note::GroupState::kStable && !untaken) ||
         !may_delay(scene_, reader, member, ref))
       continue;

@@ -53,7 +53,7 @@ Advice request_limit(const Scene& scene, const history::Writer& writer,
 bool blocks_connection(const Cause& cause, std::optional<NodeIndex> leader) {
   const bool unanswered = cause.why == Why::kPartitioned || cause.why == Why::kSilentBroker ||
                           cause.why == Why::kDeadConnection || cause.why == Why::kRetransmission;
-  return unanswered ? cause.node == leader : cause.why != Why::kUnderMinIsr;
+  return unanswered ? cause.node == leader : !is_under_min_isr(cause.why);
 }
 
 }  // namespace

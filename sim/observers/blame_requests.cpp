@@ -96,7 +96,7 @@ Cause Blame::follow(const Request& request) const {
   if (std::optional<Cause> down =
           partition && !at_follower ? unserved(*partition, request.replicated) : std::nullopt) {
     const bool at_former = broker && blocker.kind == BlockerKind::kResponse &&
-                           down->why == Why::kUnderMinIsr &&
+                           is_under_min_isr(down->why) &&
                            stale_broker(request.client, partition, blocker.node) == broker;
     if (outlasts || at_former || (stuck && request.config == nullptr)) down->advice = {};
     return *down;

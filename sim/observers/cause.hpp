@@ -122,6 +122,7 @@ enum class Why : std::uint8_t {
   kRestartLoop,
   kRestoring,
   kStoppedPolling,
+  kRestartedReplica,
   kCannotRejoin,
   kConnectsTimeOut,
   kRequestsTimeOut,
@@ -206,6 +207,10 @@ struct Cause {
 
   bool operator==(const Cause&) const = default;
 };
+
+[[nodiscard]] inline bool is_under_min_isr(Why why) {
+  return why == Why::kUnderMinIsr || why == Why::kRestartedReplica;
+}
 
 // Whether the client itself could say no more than that its request has not succeeded.
 [[nodiscard]] inline bool is_vague(const Cause& cause) {

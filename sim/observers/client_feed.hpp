@@ -67,6 +67,7 @@ class ClientFeed {
     Duration was_down;                       // before its present one
     std::optional<Instant> processes_since;  // the records of its last poll
     bool polls_late = false;                 // that has taken longer than max.poll.interval.ms
+    bool polled_late = false;                // so did the one before it
     std::optional<std::pair<PartitionRef, Offset>> uncommitted;  // a position in its last late poll
   };
 

@@ -53,7 +53,9 @@ void ClientFeed::abandon_poll(const workload::Application& member, Client& clien
 void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
   if (!client.processes_since) return;
   follow_poll(scene, node, client);
-  history_.reader(*client.reader).late_polls.lately = client.polls_late;
+  history::Reader::LatePolls& late = history_.reader(*client.reader).late_polls;
+  late.lately = client.polled_late = client.polls_late;
+  if (client.polls_late) late.until = scene.world.now() + history::kLoopGap;
   client.processes_since.reset();
   const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
   if (client.polls_late && !client.last_poll.empty() &&
@@ -176,6 +178,7 @@ void ClientFeed::follow_poll(const Scene& scene, NodeIndex node, Client& client)
   if (!std::exchange(client.polls_late, true)) ++late.count;
   late.longest = std::max(late.longest, took);
   late.limit = limit;
+  if (client.polled_late) late.until = scene.world.now() + history::kLoopGap;
 }
 
 void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& note,

@@ -139,7 +139,8 @@ std::string partition_missing(const world::World& world, const PartitionState& p
       const bool stuck =
           replica != nullptr && checkers::kept_out_by_rot(world, partition, *leader, *replica);
       if (wanted == Replicas::kAll && !stuck)
-        return fmt::format("a replica is not in the ISR{}", throttle_text(world, partition));
+        return fmt::format("the replica on {} is not in the ISR{}", checkers::name_of(id),
+                           throttle_text(world, partition));
       continue;
     }
     if (replica == nullptr || !partition.current(*replica))

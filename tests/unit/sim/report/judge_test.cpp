@@ -346,7 +346,7 @@ TEST_CASE("bit rot excuses a replica outside the ISR only where it keeps it from
         left_outside("logs/replication-offset", R"("rules": { "off": ["expand-when-unfenced"] },)");
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    CHECK(outcome.reasons.front().text().find("a replica is not in the ISR") != std::string::npos);
+    CHECK(outcome.reasons.front().text().find("is not in the ISR") != std::string::npos);
   }
 }
 
