@@ -102,6 +102,7 @@ class Setter {
     if (any && setting_.name == "sample") return sample();
     const bool of_topics = any || setting_.scope == SettingScope::kTopic;
     if (any && setting_.name == "metadata") metadata();
+    if (any && setting_.name == "elr") elr();
     if (any || setting_.scope == SettingScope::kBroker) brokers();
     if (of_topics && is_topic_key(setting_.name)) topic_keys(setting_.name, setting_.of);
     if (of_topics) topics();
@@ -158,7 +159,7 @@ class Setter {
     if (has_no_effect(setting_.name)) {
       return fmt::format("{} is a Kafka config that has no effect here", setting_.name);
     }
-    std::vector<std::string> names = {"partitions", "replication.factor", "metadata"};
+    std::vector<std::string> names = {"partitions", "replication.factor", "metadata", "elr"};
     for (const ConfigKind kind :
          {ConfigKind::kServer, ConfigKind::kTopic, ConfigKind::kProducer, ConfigKind::kConsumer}) {
       for (const ConfigEntry& one : config_table(kind)) names.push_back(one.name);
@@ -187,6 +188,15 @@ class Setter {
     const std::string mode = lower_case(value_);
     if (mode != "kraft" && mode != "zookeeper") problem_ = "expected kraft or zookeeper";
     model_.cluster.metadata = mode == "kraft" ? MetadataKind::kKraft : MetadataKind::kZooKeeper;
+  }
+
+  void elr() {
+    known_ = matched_ = true;
+    const std::string value = lower_case(value_);
+    if (value != "true" && value != "false") problem_ = "expected true or false";
+    if (value == "true" && model_.cluster.has_zookeeper())
+      problem_ = "ZooKeeper mode has no ELR; set metadata=kraft first";
+    changed_ = std::exchange(model_.cluster.elr, value == "true") != (value == "true");
   }
 
   void brokers() {
@@ -419,6 +429,7 @@ std::string meaning_of(std::string_view setting) {
   const Result<Setting> parsed = parse_setting(std::string(setting) + "=");
   const std::string name = parsed ? parsed.value().name : std::string(setting);
   if (name == "metadata") return "The control plane: kraft or zookeeper.";
+  if (name == "elr") return "Eligible leader replicas (KIP-966): true or false.";
   if (name == "sample") return "One record in so many is simulated.";
   if (name == "partitions") return "Number of partitions of a topic.";
   if (name == "replication.factor") return "Number of replicas of each partition.";
