@@ -138,6 +138,7 @@ struct LossJudgement {
   bool explained = false;
   std::string reason;
   std::vector<Cause> causes;
+  std::optional<LossFacts> facts = {};
 };
 
 // What keeps the committed records safe.

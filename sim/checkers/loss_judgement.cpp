@@ -123,104 +123,101 @@ Offset remaining_end(const ReplicaState& replica, const Failures& failures) {
              : replica.log_end;
 }
 
-std::string too_many_text(const PartitionState& partition, const GhostCut& cut,
-                          const Failures& failures) {
+// "min.insync.replicas=1 tolerates no such loss" is left out: that takes a remedy.
+std::string limit_text(const PartitionState& partition, const std::set<NodeId>& failed) {
+  const std::size_t factor = partition.replicas.size();
+  if (factor > 1 &&
+      std::ranges::all_of(partition.replicas, [&](NodeId id) { return failed.contains(id); }))
+    return fmt::format("replication factor {} tolerates the loss of {} at best", factor,
+                       factor - 1);
+  const std::int64_t copies = protected_copies(partition);
+  if (const auto& weakened = partition.protection.weakened;
+      weakened && copies < partition.effective_min_isr()) {
+    return fmt::format("the ISR had only {} when {}",
+                       replicas_text(static_cast<std::size_t>(copies)), weakened->when);
+  }
+  return copies == std::ssize(partition.replicas)
+             ? fmt::format("replication factor {} {}", copies, tolerates_text(copies))
+             : "";
+}
+
+void blame_too_many(const PartitionState& partition, const GhostCut& cut, const Failures& failures,
+                    LossFacts& facts) {
   std::set<NodeId> failed = failed_holders(partition, cut);
   failed.insert(failures.hit.begin(), failures.hit.end());
   const auto crashed =
       std::ranges::count_if(failed, [&](NodeId id) { return !failures.damaged.contains(id); });
-  return fmt::format("{}{}; {}", lost_data_text(failures.damaged.size()),
-                     crashed == 0 ? "" : fmt::format(", and {} stopped uncleanly", crashed),
-                     tolerance_text(partition, failed));
+  facts.failure = lost_data_text(failures.damaged.size()) +
+                  (crashed == 0 ? "" : fmt::format(", and {} stopped uncleanly", crashed));
+  facts.limit = limit_text(partition, failed);
 }
 
-// What would have made another replica with the records eligible. Empty if there is no such one.
-std::string eligibility_text(const ClusterState& state, const PartitionState& partition,
-                             const GhostCut& cut, const Failures& failures) {
-  const std::string_view mode = state.has_zookeeper() ? "ZooKeeper mode" : "the cluster";
-  const std::set<NodeId> failed = failed_holders(partition, cut);
-  bool any = false, intact = false;
-  for (const ReplicaState& one : partition.states) {
-    if (one.id == cut.leader || remaining_end(one, failures) <= cut.from) continue;
-    any = true;
-    if (failed.contains(one.id)) continue;
-    intact = true;
-    if (partition.effective_min_isr() > 1 && partition.protection.has(one.id))
-      return fmt::format("{} has no ELR (KIP-966), so min.insync.replicas does not prevent that",
-                         mode);
-  }
-  if (intact) {
-    return fmt::format(
-        "preventing that takes a higher min.insync.replicas and ELR (KIP-966), which {} lacks",
-        mode);
-  }
-  return any ? "the others with the records had stopped uncleanly, so ELR (KIP-966) would not "
-               "prevent that"
-             : "";
+bool another_has_records(const PartitionState& partition, const GhostCut& cut,
+                         const Failures& failures) {
+  return std::ranges::any_of(partition.states, [&](const ReplicaState& one) {
+    return one.id != cut.leader && remaining_end(one, failures) > cut.from;
+  });
 }
 
-// Why a clean election loses records. Empty if it does not.
-std::string clean_explanation(const ClusterState& state, const PartitionState& partition,
-                              const GhostCut& cut, const Failures& failures) {
+// Why a clean election loses records. The failure is empty if it does not.
+LossFacts clean_explanation(const ClusterState& state, const PartitionState& partition,
+                            const GhostCut& cut, const Failures& failures) {
+  LossFacts out;
   const std::int64_t copies = protected_copies(partition);
   // The failures of others do not say why a cleanly elected leader lacks records.
   const bool too_many =
       std::ssize(failures.hit) >= copies && (failures.leader_shortened || failures.unclean ||
                                              failures.last_known || !partition.untold.empty());
-  if (state.last_standing(partition) && failures.hit.contains(cut.leader)) {
-    const std::string remedy = eligibility_text(state, partition, cut, failures);
-    if (!remedy.empty() || !too_many) {
-      return fmt::format("{} lost data that it had stored, and led as the last member of the ISR{}",
-                         name_of(cut.leader), remedy.empty() ? "" : "; " + remedy);
-    }
-  }
-  if (too_many) return too_many_text(partition, cut, failures);
-  if (!failures.last_known || std::ssize(failures.stopped) < copies) return {};
-  return fmt::format(
-      "{} stopped uncleanly, so none of them was eligible (KIP-966) and the last known leader "
-      "was elected; {}",
-      replicas_text(failures.stopped.size()),
-      tolerance_text(partition, failed_holders(partition, cut)));
-}
-
-// How far the log would reach after a clean election: of an eligible replica, or of the last
-// leader.
-Offset end_after_clean_election(const ClusterState& state, const PartitionState& partition,
-                                const GhostCut& cut, const Failures& failures) {
-  const std::set<NodeId> failed = failed_holders(partition, cut);
-  const NodeId last = failures.last_known ? cut.leader : partition.protection.leader;
-  Offset out = cut.from;
-  for (const ReplicaState& one : partition.states) {
-    const bool eligible =
-        state.has_elr() && partition.protection.has(one.id) && !failed.contains(one.id);
-    if (one.id != cut.leader && (eligible || one.id == last))
-      out = std::max(out, remaining_end(one, failures));
+  if (state.last_standing(partition) && failures.hit.contains(cut.leader) &&
+      (!too_many || another_has_records(partition, cut, failures))) {
+    out.failure =
+        fmt::format("{} lost data that it had stored, and led as the last member of the ISR",
+                    name_of(cut.leader));
+  } else if (too_many) {
+    blame_too_many(partition, cut, failures, out);
+  } else if (failures.last_known && std::ssize(failures.stopped) >= copies) {
+    out.failure = fmt::format(
+        "{} stopped uncleanly, so none of them was eligible (KIP-966) and the last known leader "
+        "was elected",
+        replicas_text(failures.stopped.size()));
+    out.limit = limit_text(partition, failed_holders(partition, cut));
   }
   return out;
 }
 
-// Empty if there is none. An unclean election costs nothing if no other replica has the records.
-std::string explanation_of(const ClusterState& state, const PartitionState& partition,
-                           const GhostCut& cut, const Failures& failures) {
-  if (partition.misled()) return partition.misread->what();
-  std::string clean = clean_explanation(state, partition, cut, failures);
+std::map<NodeId, Offset> copies_of(const PartitionState& partition, const GhostCut& cut) {
+  std::map<NodeId, Offset> out;
+  const std::size_t first = entries_below(cut.lost, cut.from);
+  if (first == cut.lost.size()) return out;
+  const LogEntry lost = cut.lost[first];
+  for (const ReplicaState& one : partition.states) {
+    const std::optional<LogEntry> own = entry_from(one.entries, lost.base, 0);
+    if (one.id != cut.leader && own && own->content == lost.content) out[one.id] = one.log_end;
+  }
+  return out;
+}
+
+// Empty if nothing explains the loss.
+std::optional<LossFacts> facts_of(const ClusterState& state, const PartitionState& partition,
+                                  const GhostCut& cut, const Failures& failures) {
+  LossFacts out = clean_explanation(state, partition, cut, failures);
   // The config may have changed between the election and the leader's start.
   const bool were_allowed =
       failures.outsiders <= std::ranges::count_if(partition.outsiders, [&](const auto& one) {
         return one.second == partition.protection.since;
       });
   const bool enabled = partition.promise.unclean_leader_election;
-  if (!failures.unclean || !(enabled || partition.unclean_asked || were_allowed)) return clean;
-  std::string unclean =
-      fmt::format("{} allowed a replica that lacked records to become leader",
-                  enabled || !partition.unclean_asked ? "unclean.leader.election.enable=true"
-                                                      : "an operator's unclean election");
-  const Offset kept = end_after_clean_election(state, partition, cut, failures);
-  if (clean.empty() || kept >= cut.to) return unclean;
-  const bool has_copy = std::ranges::any_of(partition.states, [&](const ReplicaState& one) {
-    return one.id != cut.leader && remaining_end(one, failures) > cut.from;
-  });
-  return has_copy ? unclean + ", and " + clean : clean;
+  const bool unclean = failures.unclean && (enabled || partition.unclean_asked || were_allowed);
+  if (!unclean && out.failure.empty()) return std::nullopt;
+  out.min_isr = partition.effective_min_isr();
+  out.unclean_enabled = enabled || (unclean && !partition.unclean_asked);
+  out.copies = copies_of(partition, cut);
+  if (unclean && !out.unclean_enabled &&
+      (out.failure.empty() || another_has_records(partition, cut, failures))) {
+    out.failure = unclean_text("an operator's unclean election") +
+                  (out.failure.empty() ? "" : ", and " + out.failure);
+  }
+  return out;
 }
 
 }  // namespace
@@ -235,23 +232,25 @@ std::int64_t protected_copies(const PartitionState& partition) {
   return weakened ? std::min(weakened->copies, min_isr) : min_isr;
 }
 
+std::string tolerates_text(std::int64_t copies) {
+  return copies <= 1 ? "tolerates no such loss"
+                     : fmt::format("tolerates the loss of {}", copies - 1);
+}
+
 std::string tolerance_text(const PartitionState& partition, const std::set<NodeId>& failed) {
-  const std::size_t factor = partition.replicas.size();
-  // No min.insync.replicas helps if all replicas fail.
-  if (factor > 1 &&
-      std::ranges::all_of(partition.replicas, [&](NodeId id) { return failed.contains(id); }))
-    return fmt::format("replication factor {} tolerates the loss of {} at best", factor,
-                       factor - 1);
+  const std::string limit = limit_text(partition, failed);
   const std::int64_t copies = protected_copies(partition);
-  if (const auto& weakened = partition.protection.weakened;
-      weakened && copies < partition.effective_min_isr()) {
-    return fmt::format("the ISR had only {} when {}",
-                       replicas_text(static_cast<std::size_t>(copies)), weakened->when);
-  }
-  return fmt::format(
-      "{}{} tolerates {}",
-      copies == std::ssize(partition.replicas) ? "replication factor " : "min.insync.replicas=",
-      copies, copies <= 1 ? "no such loss" : fmt::format("the loss of {}", copies - 1));
+  return limit.empty() ? fmt::format("min.insync.replicas={} {}", copies, tolerates_text(copies))
+                       : limit;
+}
+
+std::string unclean_text(std::string_view by) {
+  return fmt::format("{} allowed a replica that lacked records to become leader", by);
+}
+
+std::string failure_text(const LossFacts& facts) {
+  if (facts.failure.empty()) return unclean_text("an unclean election");
+  return facts.limit.empty() ? facts.failure : facts.failure + "; " + facts.limit;
 }
 
 std::string inner_difference(const PartitionState& partition, const GhostCut& cut) {
@@ -281,7 +280,9 @@ std::optional<GhostCut> loss_of_all_copies(const PartitionState& partition,
   cut.oldest_write = partition.ghost[first].event;
   Failures failures = failures_before(partition, cut);
   if (std::ssize(failures.hit) < protected_copies(partition)) return std::nullopt;
-  cut.judgement = {true, too_many_text(partition, cut, failures), std::move(failures.causes)};
+  LossFacts facts;
+  blame_too_many(partition, cut, failures, facts);
+  cut.judgement = {true, failure_text(facts), std::move(failures.causes)};
   return cut;
 }
 
@@ -297,9 +298,10 @@ LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                              leader == nullptr ? world::NodeIndex() : leader->node,
                              fmt::format("{} became leader in leader epoch {}{}",
                                          name_of(cut.leader), cut.leader_epoch.value(), lacks)});
-  std::string reason = explanation_of(state, partition, cut, failures);
-  if (!reason.empty()) return {true, std::move(reason), std::move(failures.causes)};
-  reason = "no fault explains it: ";
+  if (partition.misled()) return {true, partition.misread->what(), std::move(failures.causes)};
+  if (const std::optional<LossFacts> facts = facts_of(state, partition, cut, failures))
+    return {true, failure_text(*facts), std::move(failures.causes), facts};
+  std::string reason = "no fault explains it: ";
   if (failures.hit.empty()) {
     reason += "no in-sync replica lost stored data";
   } else if (std::ssize(failures.hit) < protected_copies(partition)) {

@@ -6,13 +6,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "sim/checkers/cluster_state.hpp"
 
 namespace logarium::checkers {
 
 // Judges a cut at the time when it is made. docs/explanation/data-loss.md lists the explanations;
-// anything else is a violation.
+// anything else is a violation. The reason blames no setting.
 [[nodiscard]] LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                                   const GhostCut& cut);
 
@@ -23,6 +24,12 @@ namespace logarium::checkers {
 
 // "3 replicas".
 [[nodiscard]] std::string replicas_text(std::size_t count);
+// The reason of a judgement with these facts.
+[[nodiscard]] std::string failure_text(const LossFacts& facts);
+// "... allowed a replica that lacked records to become leader".
+[[nodiscard]] std::string unclean_text(std::string_view by);
+// "tolerates the loss of 2", of 3 copies.
+[[nodiscard]] std::string tolerates_text(std::int64_t copies);
 // "min.insync.replicas=3 tolerates the loss of 2", or the replication factor if all have `failed`.
 [[nodiscard]] std::string tolerance_text(const PartitionState& partition,
                                          const std::set<NodeId>& failed);

@@ -95,6 +95,21 @@ struct Violation {
   std::optional<Cause> loss{};  // by which the replica concerned lost the records that it lacks
 };
 
+// What is known when a leader starts without committed records. Which setting would have kept them
+// also depends on later failures, so sim/judge/loss_remedies.hpp decides that from these facts.
+struct LossFacts {
+  std::string failure;  // "2 replicas lost data ..."; empty if only an unclean election explains it
+  std::string limit;    // "replication factor 3 tolerates ...", if no setting raises that limit
+  std::int64_t min_isr = 1;
+  bool unclean_enabled = false;
+  std::map<NodeId, Offset> copies;  // log ends of the replicas that had the first lost record
+};
+
+struct SettingChange {
+  std::string scope;  // as `--set` takes it: "topic:orders:"
+  std::string name, from, to;
+};
+
 // Records that are gone for a reason that the protocol allows: acks=1, an unclean election that
 // the configuration permits, power lost by as many replicas as min.insync.replicas promises.
 struct ExplainedLoss {
@@ -106,6 +121,10 @@ struct ExplainedLoss {
   std::vector<Cause> causes;
   // Whether acks=1 alone acknowledged them, which promises nothing.
   bool acks_one = false;
+  // The judge adds these: the changes that keep records if all of them are made, and a line that
+  // lists them or else says what became of the last copy.
+  std::vector<SettingChange> remedy = {};
+  std::string advice = {};
 };
 
 }  // namespace logarium::checkers

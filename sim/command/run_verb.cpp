@@ -170,9 +170,9 @@ bool run_again_as_asked(Job& job, run::Outcome& outcome) {
     run::add_failure_context(outcome, job.plan, job.options);
   }
   if (verb.explain) {
-    outcome.experiments = run::try_advice(job.model, outcome, job.options, [&job](run::Run& run) {
-      return job.progress.finish(run, "--explain");
-    });
+    const auto finish = [&job](run::Run& run) { return job.progress.finish(run, "--explain"); };
+    outcome.loss_experiment = run::try_remedies(job.model, outcome, job.options, finish);
+    outcome.experiments = run::try_advice(job.model, outcome, job.options, finish);
   }
   if (verb.explain_faults) {
     outcome.fault_experiments = run::try_without_faults(

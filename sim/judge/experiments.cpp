@@ -10,6 +10,7 @@
 
 #include "engine/group/coordinator.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/judge/loss_remedies.hpp"
 #include "sim/judge/wait_lists.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -42,18 +43,18 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
 }
 
 // A change of configs would bring the blamed value back.
-scenario::Model with_changed_faults(scenario::Model model, const Experiment& experiment) {
+scenario::Model with_changed_faults(scenario::Model model, const checkers::SettingChange& setting) {
   for (scenario::Fault& fault : model.faults) {
     auto* change = fault.action.as<scenario::faults::ConfigChange>();
     if (change == nullptr) continue;
     const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
-                          std::erase(change->deleted, experiment.setting) > 0;
-    if (!inherits && !change->config.contains(experiment.setting)) continue;
+                          std::erase(change->deleted, setting.name) > 0;
+    if (!inherits && !change->config.contains(setting.name)) continue;
     fault.optional = true;  // the new value may leave it nothing to change
-    scenario::ConfigValue& value = change->config[experiment.setting];
-    if (!value.text.empty() && value.text != experiment.from) continue;
+    scenario::ConfigValue& value = change->config[setting.name];
+    if (!value.text.empty() && value.text != setting.from) continue;
     value = {};
-    value.text = experiment.to;
+    value.text = setting.to;
   }
   return model;
 }
@@ -126,7 +127,8 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
                                       Experiment& experiment) {
   const Advice& advice = claim.reason->cause.advice;
   const auto apply = [&](const std::vector<std::string>& settings) {
-    return scenario::with_settings(with_changed_faults(model, experiment), settings,
+    const checkers::SettingChange change{{}, experiment.setting, experiment.from, experiment.to};
+    return scenario::with_settings(with_changed_faults(model, change), settings,
                                    scenario::SameValue::kFine);
   };
   if (advice.scope == Advice::Scope::kTopic) {
@@ -250,6 +252,17 @@ Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impa
 }
 
 // Empty when it was stopped.
+std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
+                                 const RunOptions& options, const Finisher& finish) {
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, before.seed)), options);
+  if (finish && !finish(run)) return std::nullopt;
+  run.to_end();
+  Evidence evidence;
+  evidence.warm_up = before.impact.warm_up;
+  return judge(run, evidence);
+}
+
+// Empty when it was stopped.
 std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
                                      const RunOptions& options, const Finisher& finish,
                                      const Claim& claim, std::int64_t value) {
@@ -268,13 +281,9 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     out.problem = changed.error().message;
     return out;
   }
-  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(changed.value(), before.seed)),
-          options);
-  if (finish && !finish(run)) return std::nullopt;
-  run.to_end();
-  Evidence evidence;
-  evidence.warm_up = before.impact.warm_up;
-  const Outcome after = judge(run, evidence);
+  const std::optional<Outcome> again = run_again(changed.value(), before, options, finish);
+  if (!again) return std::nullopt;
+  const Outcome& after = *again;
   add_side_effects(before, after, out);
   Duration longest;
   for (const Impact::Wait& same : after.impact.*claim.list->waits) {
@@ -343,6 +352,44 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
     if (!longer) break;
     if (longer->effect) out.push_back(*std::move(longer));
+  }
+  return out;
+}
+
+std::optional<LossExperiment> try_remedies(const scenario::Model& model, const Outcome& outcome,
+                                           const RunOptions& options, const Finisher& finish) {
+  LossExperiment out;
+  for (const checkers::ExplainedLoss& loss : outcome.explained) {
+    for (const checkers::SettingChange& change : loss.remedy) {
+      const auto same = std::ranges::find_if(out.changes, [&change](const auto& one) {
+        return one.scope == change.scope && one.name == change.name;
+      });
+      if (same == out.changes.end()) {
+        out.changes.push_back(change);
+      } else {
+        same->to = std::max(same->to, change.to);  // only min.insync.replicas has several values
+      }
+    }
+  }
+  if (out.changes.empty()) return std::nullopt;
+  out.before = out.after = outcome.counts.at("lost");
+  scenario::Model base = model;
+  for (const auto& change : out.changes) base = with_changed_faults(std::move(base), change);
+  const Result<scenario::Model> changed =
+      scenario::with_settings(base, set_options(out.changes), scenario::SameValue::kFine);
+  if (!changed) {
+    out.problem = changed.error().message;
+    return out;
+  }
+  const std::optional<Outcome> after = run_again(changed.value(), outcome, options, finish);
+  if (!after) return std::nullopt;
+  out.after = after->counts.at("lost");
+  Experiment costs;
+  add_side_effects(outcome, *after, costs);
+  out.side_effects = std::move(costs.side_effects);
+  if (after->unavailable.size() > outcome.unavailable.size()) {
+    out.side_effects.push_back("no replica may lead " +
+                               partition_name(*after, after->unavailable.back().partition));
   }
   return out;
 }

@@ -1,9 +1,11 @@
 #pragma once
 // Experiments: `run --explain`. Each setting that a report names as the cause of a wait is changed,
-// the scenario runs again with the same seed, and the same wait is measured.
+// the scenario runs again with the same seed, and the same wait is measured. The settings that it
+// names for lost records are changed together.
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +23,11 @@ using Finisher = std::function<bool(Run&)>;
 [[nodiscard]] std::vector<Experiment> try_advice(const scenario::Model& model,
                                                  const Outcome& outcome, const RunOptions& options,
                                                  const Finisher& finish = nullptr);
+// One run. Empty if no loss has a remedy, or the run was stopped. REQUIRES: the same.
+[[nodiscard]] std::optional<LossExperiment> try_remedies(const scenario::Model& model,
+                                                         const Outcome& outcome,
+                                                         const RunOptions& options,
+                                                         const Finisher& finish);
 
 // "linger.ms=5", for people.
 [[nodiscard]] std::string tried_text(const std::string& setting, const std::string& value);

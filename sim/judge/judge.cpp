@@ -17,6 +17,7 @@
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/happenings.hpp"
 #include "sim/judge/idle_faults.hpp"
+#include "sim/judge/loss_remedies.hpp"
 #include "sim/judge/more_time.hpp"
 #include "sim/judge/refusals.hpp"
 #include "sim/judge/remarks.hpp"
@@ -400,6 +401,7 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
   std::erase_if(outcome.explained, [&](const checkers::ExplainedLoss& loss) {
     return !evidence.covers(topic_name(outcome, loss.partition.topic));
   });
+  add_remedies(outcome, run);
   // The checkers of clients know the simulated ones alone, which real ones may have disturbed.
   const auto is_void = [](const checkers::Violation& one) {
     return !checkers::is_of_servers(one.property);

@@ -98,6 +98,14 @@ struct Experiment {
   std::vector<std::string> side_effects;  // that verdict, and the counts that got notably worse
 };
 
+// The same run with the remedies of all its losses.
+struct LossExperiment {
+  std::vector<checkers::SettingChange> changes;
+  std::int64_t before = 0, after = 0;  // acknowledged records lost
+  std::string problem;                 // why the scenario cannot run so; else empty
+  std::vector<std::string> side_effects;
+};
+
 // A fault of the scenario, with each time that it was applied.
 struct AppliedFault {
   struct Firing {
@@ -175,6 +183,7 @@ struct Outcome {
   std::vector<Copied> copied;
   std::vector<PipelineResult> pipelines;
   std::optional<std::vector<Experiment>> experiments;             // of `run --explain`
+  std::optional<LossExperiment> loss_experiment;                  // the same
   std::optional<std::vector<FaultExperiment>> fault_experiments;  // of `run --explain-faults`
   std::vector<GroupReport> groups;                                // of consumers
   std::uint64_t violation_count = 0;

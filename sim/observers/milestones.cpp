@@ -93,7 +93,7 @@ void Milestones::on_event(const Scene& scene, const world::EventView& event) {
   constexpr NoteSet kOfEndings = NoteSet::of<note::ProcessEnded, note::OffsetForgotten>();
   bool any = false;
   for (const Note& note : event.effects->notes) {
-    any = any || note.is<note::PartitionCommitted>();
+    any = any || cluster::kCommittedNotes.has(note.index());
     if (kOfEndings.has(note.index())) add_endings(scene, event, note);
     if (const auto* expired = note.get_if<note::SessionExpired>();
         expired != nullptr && std::get_if<CommandInput>(event.input) != nullptr)
@@ -115,6 +115,7 @@ void Milestones::on_event(const Scene& scene, const world::EventView& event) {
     }
   }
   if (!any) return;
+  failovers_.on_event(scene, event);
   for (const Note& note : event.effects->notes) {
     if (const auto* moved = note.get_if<note::ReassignmentCompleted>())
       add(scene, {event.time, Entry::Kind::kReassigned, {}, {moved->partition}});

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/observers/failover_log.hpp"
 #include "sim/observers/scene.hpp"
 
 namespace logarium::run {
@@ -41,6 +42,8 @@ class Milestones {
   [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
   // Beyond kEntriesMax.
   [[nodiscard]] std::uint64_t left_out() const { return left_out_; }
+  // The same changes, complete and as data.
+  [[nodiscard]] const FailoverLog& failovers() const { return failovers_; }
 
  private:
   struct Before {
@@ -57,6 +60,7 @@ class Milestones {
   std::vector<bool> fenced_;        // by node
   std::set<NodeId> expired_early_;  // by a command, and not fenced yet
   std::uint64_t left_out_ = 0;
+  FailoverLog failovers_;
 };
 
 }  // namespace logarium::run

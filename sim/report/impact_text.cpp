@@ -11,6 +11,7 @@
 #include "engine/base/time_text.hpp"
 #include "sim/judge/experiments.hpp"
 #include "sim/judge/fault_experiments.hpp"
+#include "sim/judge/loss_remedies.hpp"
 #include "sim/report/sections.hpp"
 #include "sim/scenario/counts.hpp"
 
@@ -281,6 +282,17 @@ std::string impact_text(const Outcome& outcome) {
 std::string experiments_text(const Outcome& outcome) {
   if (!outcome.experiments) return {};
   std::string out = "\nExperiments\n";
+  if (const auto& loss = outcome.loss_experiment) {
+    out += fmt::format("  with {}: {}\n", changes_text(loss->changes),
+                       !loss->problem.empty()
+                           ? "cannot be tried: " + loss->problem
+                           : fmt::format("{}{} acknowledged records lost instead of {}",
+                                         loss->after > loss->before    ? "WORSE: "
+                                         : loss->after == loss->before ? "NO EFFECT: "
+                                                                       : "",
+                                         loss->after, loss->before));
+    for (const std::string& effect : loss->side_effects) out += "    but " + effect + '\n';
+  }
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     out += fmt::format("  with {}: {}\n", tried_text(one.setting, one.to),

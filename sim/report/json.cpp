@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/base/digest.hpp"
+#include "sim/judge/loss_remedies.hpp"
 #include "sim/judge/sampled.hpp"
 #include "sim/judge/sites_outcome.hpp"
 #include "sim/report/report.hpp"
@@ -67,6 +68,8 @@ Json loss_json(const Outcome& outcome, const checkers::ExplainedLoss& loss) {
           {"event", loss.event},
           {"time_s", seconds_of(loss.time.ns)},
           {"explanation", loss.explanation},
+          {"advice", loss.advice},
+          {"remedy", run::set_options(loss.remedy)},
           {"causes", causes_json(outcome, loss.causes)}};
 }
 
@@ -270,6 +273,13 @@ void add_lists(const Outcome& outcome, Json& json) {
     json["timeline"].push_back({{"time_s", seconds_of(one.at.ns)},
                                 {"what", one.text},
                                 {"injected", one.kind != Happening::Kind::kCluster}});
+  }
+  if (const auto& loss = outcome.loss_experiment) {
+    json["loss_experiment"] = {{"set", run::set_options(loss->changes)},
+                               {"lost_before", loss->before},
+                               {"lost_after", loss->after},
+                               {"side_effects", loss->side_effects},
+                               {"problem", loss->problem}};
   }
   if (!outcome.experiments) return;
   json["experiments"] = Json::array();

@@ -130,6 +130,7 @@ std::string explained_text(const Outcome& outcome) {
             : fmt::format("{} record{} from offset {} of {}", records, records == 1 ? "" : "s",
                           loss.base.value(), partition_name(outcome, loss.partition));
     out += fmt::format("\nExplained loss: {}\n  {}\n", what, loss.explanation);
+    if (!loss.advice.empty()) out += "  " + loss.advice + '\n';
     out += causes_text(outcome, loss.causes);
   }
   if (outcome.explained.size() > kShown) {

@@ -18,8 +18,8 @@ LAST_IN_SYNC = [{'at': '20s', 'stop': 'broker(3)'},
                 {'at': '26s', 'for': '1s', 'power loss': 'broker(1)'}]
 
 
-def outcome(faults, topic=None, sends=None, **more):
-    return run(topics=[{**TOPIC, **(topic or {})}], faults=faults, disk={'torn': False},
+def outcome(faults, topic=None, sends=None, options=(), **more):
+    return run(*options, topics=[{**TOPIC, **(topic or {})}], faults=faults, disk={'torn': False},
                clients=[producer(rate='10/s', config=sends or {})], duration='100s', **more)
 
 
@@ -240,6 +240,87 @@ class Remedies(Case):
         self.assertGreaterEqual(off['counts']['lost'], on['counts']['lost'])
         self.blames(on, 'lost data')
         self.assertNotIn(UNCLEAN, str(on['explained_losses']))
+
+    def needs(self, faults, topic, *remedy, **more):
+        """These settings keep all records, and none of them can be left out."""
+        result = outcome(faults, topic, options=['--explain'], **more)
+        loss, = result['explained_losses']
+        self.assertEqual(loss['remedy'], list(remedy))
+        tried = result['loss_experiment']
+        self.assertEqual((tried['set'], tried['lost_before'], tried['lost_after']),
+                         (list(remedy), result['counts']['lost'], 0))
+        for left_out in remedy:
+            options = [word for one in remedy if one != left_out for word in ('--set', one)]
+            self.assertGreater(outcome(faults, topic, options=options, **more)['counts']['lost'], 0)
+        return loss
+
+    def has_no_remedy(self, faults, topic, advice, *useless):
+        result = outcome(faults, topic, options=['--explain'])
+        loss, = result['explained_losses']
+        self.assertEqual((loss['remedy'], loss['advice']), ([], advice))
+        self.assertNotIn('loss_experiment', result)
+        for setting in useless:
+            self.assertNotIn(setting.split('=')[0], loss['explanation'])
+            self.assertGreaterEqual(outcome(faults, topic, options=['--set', setting])
+                                    ['counts']['lost'], result['counts']['lost'])
+
+    def test_an_unclean_election_is_blamed_only_if_the_last_copy_survives(self):
+        topic = {'assignment': [[1, 2]], 'config': {MIN_ISR: 2, UNCLEAN: True}}
+        faults = [{'at': '10s', 'for': '20s', 'wipe': 'broker(2)'},
+                  {'at': '21s', 'for': '40s', 'crash': 'broker(1)'}]
+        self.needs(faults, topic, f'topic:t:{UNCLEAN}=false')
+        self.has_no_remedy([*faults, {'at': '45s', 'for': '1s', 'wipe': 'broker(1)'}], topic,
+                           'broker-1 still had some of the records, but was not elected',
+                           f'{UNCLEAN}=false')
+
+    def test_a_clean_election_would_have_chosen_the_same_replica(self):
+        """Broker 1 is not eligible after its crash, and broker 2 is the last known leader."""
+        self.has_no_remedy([{'at': '10s', 'for': '25s', 'crash': 'broker(1)'},
+                            {'at': '14s', 'for': '8s', 'power loss': 'broker(2)'}],
+                           {'assignment': [[1, 2]], 'config': {MIN_ISR: 2, UNCLEAN: True}},
+                           'broker-1 still had some of the records, but was not elected',
+                           f'{UNCLEAN}=false')
+
+    def test_settings_that_help_only_together(self):
+        topic = {'config': {MIN_ISR: 1, UNCLEAN: True}}
+        both = f'topic:t:{UNCLEAN}=false', f'topic:t:{MIN_ISR}=2'
+        loss = self.needs(LAST_IN_SYNC, topic, *both)
+        self.assertEqual(loss['advice'], f'to prevent it: {UNCLEAN}=false together with {MIN_ISR}=2')
+        self.needs(LAST_IN_SYNC, topic, *both, 'elr=true', cluster={'elr': False})
+        self.needs(LAST_IN_SYNC, {}, 'metadata=kraft', cluster={'metadata': 'zookeeper'})
+
+    def test_min_isr_must_exceed_the_replicas_that_fail(self):
+        faults = [{'at': '5s', 'for': '40s', 'stop': 'broker(3)'},
+                  {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}]
+        self.needs(faults, {'config': {MIN_ISR: 1}}, f'topic:t:{MIN_ISR}=3')
+
+    def test_min_isr_does_not_hold_back_acks_1(self):
+        faults = [{'at': '1s', 'for': '40s', 'stop': 'broker(2)'},
+                  {'at': '20s', 'for': '5s', 'power loss': 'broker(1)'}]
+        result = outcome(faults, {'assignment': [[1, 2]], 'config': {MIN_ISR: 1}}, {'acks': 1},
+                         options=['--explain'])
+        self.assertEqual(result['explained_losses'][0]['remedy'],
+                         [f'topic:t:{MIN_ISR}=2', 'client:acks=all'])
+        self.assertEqual(result['loss_experiment']['lost_after'], 0)
+
+    def test_the_fault_that_destroyed_the_last_copy(self):
+        faults = [{'at': '10s', 'for': '20s', 'power loss': ['broker(1)', 'broker(3)']},
+                  {'at': '11s', 'for': '20s', 'wipe': 'broker(2)'}]
+        self.has_no_remedy(faults, {'config': {MIN_ISR: 1, UNCLEAN: True}},
+                           'the last copy was destroyed when the disk of broker-2 was wiped',
+                           f'{UNCLEAN}=false', f'{MIN_ISR}=3')
+
+    def test_the_report_shows_the_remedy_and_its_test(self):
+        text = call(['run'], {'topics': [{**TOPIC, 'config': {UNCLEAN: True}}], 'duration': '100s',
+                              'clients': [producer(rate='10/s')], 'faults': LAST_IN_SYNC},
+                    '--explain').stdout
+        both = f'{UNCLEAN}=false together with {MIN_ISR}=2'
+        self.assertIn(f'\n  to prevent it: {both}\n', text)
+        self.assertIn(f'\n  with {both}: 0 acknowledged records lost instead of ', text)
+
+    def test_zookeeper_mode_refuses_an_elr(self):
+        done = call(['run'], {'cluster': {'metadata': 'zookeeper'}}, '--set', 'elr=true')
+        self.assertIn('ZooKeeper mode has no ELR', done.stderr)
 
 
 if __name__ == '__main__':
