@@ -224,6 +224,25 @@ void add_retention_limits(Outcome& outcome, const Run& run, const Evidence& evid
   }
 }
 
+void add_rereads(Outcome& outcome, const Run& run) {
+  std::set<std::string> notes;
+  for (const auto& [where, why] : run.clients().rereads()) {
+    const auto& [reader, ref] = where;
+    const history::Deliveries::Repeats& repeats =
+        run.history().reading(reader, ref)->deliveries.repeats();
+    if (repeats.after_change + repeats.without_change == 0) continue;
+    notes.insert(fmt::format(
+        "records of {} were delivered twice to group {}: its committed offsets {}, so "
+        "auto.offset.reset moved it back",
+        topic_name(outcome, ref.topic), printable(run.history().readers()[reader].group),
+        why == history::Skip::kOffsetsExpired ? "had expired (offsets.retention.minutes)"
+        : why == history::Skip::kOffsetsDeleted
+            ? "had been deleted"
+            : "had been lost with records of __consumer_offsets"));
+  }
+  outcome.remarks.insert(outcome.remarks.end(), notes.begin(), notes.end());
+}
+
 void add_expired_producers(Outcome& outcome) {
   std::set<std::string> topics;
   for (const checkers::ExcuseUse& use : outcome.excuses) {
@@ -398,6 +417,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_full_disk(outcome, run);
   add_early_deletions(outcome, run, evidence);
   add_retention_limits(outcome, run, evidence);
+  add_rereads(outcome, run);
   add_expired_producers(outcome);
   if (const std::int64_t missed = run.suite().findings().missed_deletions(); missed > 0) {
     outcome.remarks.push_back(

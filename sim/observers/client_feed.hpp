@@ -46,6 +46,9 @@ class ClientFeed {
   [[nodiscard]] bool moved_no_offset(CommandId reset) const {
     return moved_.contains(reset) && !moved_.at(reset);
   }
+  // Where a group went back to records that it had got, and why it had no committed offset.
+  using Rereads = std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip>;
+  [[nodiscard]] const Rereads& rereads() const { return rereads_; }
   // Ends the waits for markers and aborted records in the partition.
   void skip_invisible(const checkers::ClusterState& state, PartitionRef ref);
 
@@ -130,6 +133,7 @@ class ClientFeed {
   // At the site of a mirror, the last offsets that no member committed.
   std::map<std::pair<GroupRef, PartitionRef>, Offset> checkpoints_;
   std::map<std::pair<history::ReaderId, PartitionRef>, Rewind> rewinds_;
+  Rereads rereads_;
   std::set<NodeIndex> crash_loops_;  // members, until they commit
   Delivered to_anybody_;
   std::vector<Delivered> to_reader_;            // by ReaderId

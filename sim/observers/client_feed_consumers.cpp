@@ -185,9 +185,13 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     if (!scene.state.find(reset->partition)->exists()) return;
     const bool without_offset =
         client.without_offset.erase(reset->partition) > 0 || !history_.readers()[reader].joins;
-    history::Skip why = reason_for(*reset, scene.state,
-                                   missing_offset(scene.state, history_, reader, reset->partition),
-                                   without_offset && reset->cause != note::ResetCause::kSeek);
+    const history::Skip missing = missing_offset(scene.state, history_, reader, reset->partition);
+    const bool by_policy = without_offset && reset->cause != note::ResetCause::kSeek;
+    history::Skip why = reason_for(*reset, scene.state, missing, by_policy);
+    if (const history::Reading* had = history_.reading(reader, reset->partition);
+        by_policy && history_.readers()[reader].joins && had != nullptr &&
+        reset->to < had->furthest && missing != history::Skip::kNoCommittedOffset)
+      rereads_[{reader, reset->partition}] = missing;
     const auto set =
         checkpoints_.find({group_ref(history_.readers()[reader].group), reset->partition});
     if (why == history::Skip::kCommittedEarly && set != checkpoints_.end() &&

@@ -150,6 +150,18 @@ class Skips(Case):
         self.assertAlmostEqual(reader_in(result)['skip_reasons']['offsets expired'], 1660, delta=20)
         self.assertAlmostEqual(result['counts']['greatest lag'], 1660, delta=20)
 
+    def test_a_group_reads_again_after_its_offsets_have_expired(self):
+        for away, expired in ('80s', True), ('30s', False):
+            result = run(
+                duration='130s', cluster={'config': {'offsets.retention.minutes': 1,
+                                                     'offsets.retention.check.interval.ms': 1000}},
+                clients=[producer(rate='20/s'), member(**{'from': 'earliest'})],
+                faults=[{'at': '20s', 'leave': 'members(g)', 'for': away}],
+                topics=[{'name': 't', 'partitions': 2}])
+            self.assertEqual(result['counts']['delivered twice'] > 300, expired)
+            self.assertEqual(str(result['remarks']).count(
+                'delivered twice to group g: its committed offsets had expired'), int(expired))
+
     def test_deleted_records_overtake_a_group(self):
         result = run(clients=[producer(), member()],
                      faults=[{'at': '10s', 'crash': 'members(g)', 'for': '15s'},
