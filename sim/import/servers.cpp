@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/import/configs.hpp"
@@ -128,6 +129,27 @@ void set_controller_racks(Facts& facts, const std::map<std::string, std::string>
   }
 }
 
+// kafka-topics lists every value but Kafka's default, so all topics show a config of the brokers.
+void note_inherited_configs(Facts& facts) {
+  std::map<std::string, std::size_t> listed;
+  std::size_t described = 0;
+  for (const auto& [name, topic] : facts.topics) {
+    if (topic.described_partitions == 0) continue;
+    ++described;
+    const auto own = facts.topic_configs.find(name);
+    for (const auto& [config, value] : topic.config) {
+      if (own == facts.topic_configs.end() || !own->second.contains(config)) ++listed[config];
+    }
+  }
+  for (const auto& [config, topics] : listed) {
+    if (topics < described) continue;
+    facts.notes.add(Notes::Kind::kAssumed,
+                    "these are the topics' own configs, although kafka-topics also lists those of "
+                    "the brokers, which other topics would inherit; --server-properties adds them",
+                    config);
+  }
+}
+
 void note_unknown_of_brokers(Facts& facts) {
   const auto count = [&facts](const auto& has) {
     return std::count_if(facts.brokers.begin(), facts.brokers.end(),
@@ -137,11 +159,13 @@ void note_unknown_of_brokers(Facts& facts) {
   const bool configs = count([](const BrokerFacts& one) { return one.config.has_value(); }) > 0;
   Notes& notes = facts.notes;
   if (!racks) notes.add(Notes::Kind::kAssumed, "brokers are in no rack; --rack names racks");
-  if (!configs && facts.server_config.empty())
+  if (!configs && facts.server_config.empty()) {
     notes.add(Notes::Kind::kAssumed,
               count([](const BrokerFacts& one) { return !one.dynamic.empty(); }) > 0
                   ? "apart from their dynamic configs, brokers have Kafka 4's defaults"
                   : "brokers have Kafka 4's default configs");
+    note_inherited_configs(facts);
+  }
   for (const auto& [id, broker] : facts.brokers) {
     if (racks && broker.rack.empty())
       notes.add(Notes::Kind::kAssumed, "these brokers are in no rack", std::to_string(id));

@@ -44,6 +44,15 @@ class KafkaConfigs(unittest.TestCase):
                 self.assertEqual((cluster['config'], cluster.get('per broker')),
                                  ({MIN_ISR: 2}, None), servers)
 
+    def test_a_config_of_all_topics_may_be_inherited(self):
+        other = CLEAN.replace('pay_in', 'other').replace('cleanup.policy=compact,delete,', '')
+        self.imported(CLEAN + other)
+        self.assertIn(f'--server-properties adds them: {MIN_ISR} assumed', self.notes)
+        own = 'Dynamic configs for topic other are:\n' + entry(MIN_ISR, 2, 'DYNAMIC_TOPIC')
+        for more, servers in ('', [FILE]), (own, []):
+            self.imported(CLEAN + other + more, servers=servers)
+            self.assertNotIn('would inherit', self.notes)
+
     def test_a_dynamic_config_of_one_broker_overrides_all_and_stays_its_own(self):
         for servers in itertools.permutations((FILE, DEFAULT, OWN)):
             cluster = self.imported(CLEAN, servers=servers)['cluster']
