@@ -10,6 +10,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/live/properties_file.hpp"
 #include "sim/command/output.hpp"
+#include "sim/import/markup.hpp"
 #include "sim/import/pasted.hpp"
 #include "sim/import/properties.hpp"
 #include "sim/import/running_cluster.hpp"
@@ -52,7 +53,8 @@ Result<> import_files(const ImportVerb& verb, importer::Facts& facts) {
       const std::string name = path == "-" ? "stdin" : path;
       const Result<std::string> text = import_input(path);
       if (!text) return Error{name + ": " + text.error().message};
-      if (const Result<> done = read(text.value(), name, facts); !done) return done;
+      if (const Result<> done = read(importer::without_json_log(text.value()), name, facts); !done)
+        return done;
     }
   }
   return Ok{};

@@ -1,10 +1,12 @@
 #include "sim/import/markup.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "engine/config/value_text.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/pasted.hpp"
+#include "sim/scenario/json.hpp"
 
 namespace logarium::importer {
 namespace {
@@ -50,6 +52,27 @@ std::string_view container_of(std::string_view line) {
   const std::size_t end = line.find(line.starts_with("[pod/") ? "] " : " |");
   const std::string_view before = without_blanks(line.substr(0, end == kNowhere ? 0 : end));
   return before.find_first_of(" \t=:,") == kNowhere ? before : "";
+}
+
+std::string without_json_log(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+    text.remove_prefix(line.size());
+    const bool is_object =
+        without_blanks(line).starts_with('{') && line.find("\"log\"") != kNowhere;
+    const auto parsed = is_object ? scenario::json::parse(line) : scenario::json::Parsed{};
+    const auto* log = parsed.ok ? parsed.value.find("log") : nullptr;
+    if (log == nullptr) {
+      out += line;
+      continue;
+    }
+    out += log->value.text;
+    // Docker splits a line at 16 KiB. Log collectors drop the line break of shorter ones.
+    constexpr std::size_t kSplitBytes = 16'384;
+    if (!out.ends_with('\n') && log->value.text.size() < kSplitBytes) out += '\n';
+  }
+  return out;
 }
 
 std::string without_markup(std::string_view text, const std::string& file, Notes& notes) {

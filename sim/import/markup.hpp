@@ -16,6 +16,9 @@ inline constexpr auto kNowhere = std::string_view::npos;
 // "kafka-1" of "kafka-1  | ...", or empty. Docker Compose and kubectl mix the lines of containers.
 [[nodiscard]] std::string_view container_of(std::string_view line);
 
+// The messages of lines in Docker's json-file format, {"log":"...\n","stream":...}, in their place.
+[[nodiscard]] std::string without_json_log(std::string_view text);
+
 // Without quote marks, fences and what lies around them, and the characters that browsers and
 // editors add. Every line keeps its number.
 [[nodiscard]] std::string without_markup(std::string_view text, const std::string& file,

@@ -3,6 +3,7 @@
 program in $LOGARIUM."""
 
 import itertools
+import json
 import textwrap
 import unittest
 
@@ -52,6 +53,17 @@ class KafkaConfigs(unittest.TestCase):
         for more, servers in ('', [FILE]), (own, []):
             self.imported(CLEAN + other + more, servers=servers)
             self.assertNotIn('would inherit', self.notes)
+
+    def test_the_json_log_of_a_container(self):
+        def logged(*parts):
+            return ''.join(json.dumps({'log': part, 'stream': 'stdout', 'time': '2024-05-01T10:00Z'})
+                           + '\n' for part in parts)
+        lines = (CLEAN + OF_TOPIC).splitlines(keepends=True)
+        long = ' ' * 16380 + lines[0]
+        expected = self.imported(CLEAN + OF_TOPIC, servers=[ALL])
+        for parts in lines, [one.rstrip() for one in lines], [long[:16384], long[16384:], *lines[1:]]:
+            servers = [logged(*ALL.splitlines(keepends=True))]
+            self.assertEqual(self.imported(logged(*parts), servers=servers), expected)
 
     def test_a_dynamic_config_of_one_broker_overrides_all_and_stays_its_own(self):
         for servers in itertools.permutations((FILE, DEFAULT, OWN)):
