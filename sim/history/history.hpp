@@ -337,6 +337,8 @@ class History {
   void committer_stopped(const Committer& who, Instant last_look);
   // Whether a commit has failed, and none has succeeded since.
   [[nodiscard]] bool owes_commit(const Committer& who) const;
+  // Whether it has lost its place during a stalled commit, and its group has not committed since.
+  [[nodiscard]] bool awaits_group(const Committer& who) const { return expelled_.contains(who); }
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 
   // ---- questions --------------------------------------------------------------------------------

@@ -32,7 +32,7 @@ std::vector<Period> commit_periods(const Run& run, const history::Committer& who
   const NodeIndex node(who.client);
   std::vector<Period> out = waiter.periods(world.now());
   if (waiter.failing() && world.now() - waiter.failures().from > kStall &&
-      has_no_next_commit(run, who, waiter.failures().to)) {
+      (run.history().awaits_group(who) || has_no_next_commit(run, who, waiter.failures().to))) {
     out.push_back({waiter.failures().from, world.now(), true});
     return history::joined(std::move(out));
   }

@@ -77,7 +77,7 @@ class SlowMembers(Case):
     def test_a_later_rebalance_does_not_follow_from_them(self):
         slow = member(name='slow', processing={'per poll': '15s'},
                       config={'max.poll.interval.ms': 10000})
-        result = run(duration='100s', topics=[{'name': 't', 'partitions': 6}],
+        result = run(duration='120s', topics=[{'name': 't', 'partitions': 6}],
                      clients=[producer(rate='20/s', keys=KEYS), member(count=2), slow],
                      faults=[{'at': '22s', 'crash': 'client(slow-1)', 'for': '200s'},
                              {'at': '85200ms', 'leave': 'client(consumer-2)'}])
@@ -109,22 +109,26 @@ class Offsets(Case):
             # With KIP-848 the survivor keeps its own three partitions.
             self.assertGreaterEqual(len(pending), 3 if 'group.protocol' in config else 6, config)
 
-    def stalled_commits(self, *faults):
-        """The group has no coordinator from 20 s to 80 s."""
+    def stalled_commits(self, *faults, phases=({'chaos': '220s'},)):
+        """The group has no coordinator from 20 s to 100 s."""
         reader = member(count=2, commit='after processing', config={'max.poll.interval.ms': 20000})
-        outage = {'at': '20s', 'for': '60s', 'power loss': ['broker(1)', 'broker(2)']}
-        result = run(phases=[{'chaos': '220s'}], cluster={'brokers': 4},
-                     topics=[{'name': 't', 'assignment': [[3], [4]]},
+        outage = {'at': '20s', 'for': '80s', 'power loss': ['broker(1)', 'broker(2)']}
+        result = run(phases=list(phases), cluster={'brokers': 4},
+                     topics=[{'name': 't', 'assignment': [[1, 3, 4], [3, 4, 1], [4, 1, 3]]},
                              {'name': '__consumer_offsets', 'assignment': [[1, 2]]}],
                      clients=[producer(rate='10/s', keys=KEYS), reader], faults=[outage, *faults])
         return result['counts']['seconds without offset commits']
 
     def test_offsets_wait_on_after_the_members_have_lost_their_place(self):
-        self.assertGreaterEqual(self.stalled_commits(), 60)
+        self.assertGreaterEqual(self.stalled_commits(), 70)
+
+    def test_they_wait_to_the_end_of_a_run_in_which_nobody_commits_again(self):
+        phases = {'chaos': '70s'}, {'heal': 'quorum'}, {'quiesce': '20s'}
+        self.assertGreaterEqual(self.stalled_commits(phases=phases), 55)
 
     def test_they_wait_only_until_another_member_commits(self):
-        cut = {'at': '70s', 'for': '140s', 'cut': {'from': 'client(consumer-1)', 'to': 'brokers'}}
-        self.assertTrue(60 <= self.stalled_commits(cut) <= 110)
+        cut = {'at': '90s', 'for': '120s', 'cut': {'from': 'client(consumer-1)', 'to': 'brokers'}}
+        self.assertIn(self.stalled_commits(cut), range(70, 120))
 
 
 class ManyWaits(Case):

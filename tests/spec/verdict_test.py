@@ -289,7 +289,8 @@ class Waits(Case):
 class Readers(Case):
     def test_work_on_other_partitions_does_not_split_a_stall(self):
         story = json.loads((SCENARIOS / 'use-cases/fraud-detection.json').read_text())
-        # The survivor keeps its own partitions, and works on them.
+        # The survivor keeps its own partition, and works on it.
+        story['topics'][0]['partitions'] = 2
         next(one for one in story['clients'] if 'copier' in one)['copier'].update(
             assignor='cooperative-sticky')
         result = run('--set', 'transaction.timeout.ms=60s', **story)
