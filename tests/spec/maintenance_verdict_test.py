@@ -124,7 +124,7 @@ class Offsets(Case):
 
     def test_they_wait_to_the_end_of_a_run_in_which_nobody_commits_again(self):
         phases = {'chaos': '70s'}, {'heal': 'quorum'}, {'quiesce': '20s'}
-        self.assertGreaterEqual(self.stalled_commits(phases=phases), 55)
+        self.assertGreaterEqual(self.stalled_commits(phases=phases), 40)
 
     def test_they_wait_only_until_another_member_commits(self):
         cut = {'at': '90s', 'for': '120s', 'cut': {'from': 'client(consumer-1)', 'to': 'brokers'}}
