@@ -299,8 +299,12 @@ LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                              fmt::format("{} became leader in leader epoch {}{}",
                                          name_of(cut.leader), cut.leader_epoch.value(), lacks)});
   if (partition.misled()) return {true, partition.misread->what(), std::move(failures.causes)};
-  if (const std::optional<LossFacts> facts = facts_of(state, partition, cut, failures))
-    return {true, failure_text(*facts), std::move(failures.causes), facts};
+  if (const std::optional<LossFacts> facts = facts_of(state, partition, cut, failures)) {
+    // The search for a remedy assumes that min.insync.replicas was in force.
+    const bool weakened = !facts->failure.empty() && protected_copies(partition) < facts->min_isr;
+    return {true, failure_text(*facts), std::move(failures.causes),
+            weakened ? std::nullopt : facts};
+  }
   std::string reason = "no fault explains it: ";
   if (failures.hit.empty()) {
     reason += "no in-sync replica lost stored data";

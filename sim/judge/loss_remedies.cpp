@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "engine/txn/records.hpp"
 #include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/names.hpp"
 #include "sim/judge/failover_replay.hpp"
@@ -125,14 +126,18 @@ SettingChange all_acks() { return {"client:", "acks", "1", "all"}; }
 
 std::vector<SettingChange> changes_between(const Durability& now, const Durability& safer,
                                            const scenario::Model& model, const std::string& topic) {
-  const bool listed = std::ranges::count(model.topics, topic, &scenario::Topic::name) > 0;
+  const bool listed = std::ranges::any_of(model.topics, [&topic](const scenario::Topic& one) {
+    return one.name == topic && !one.implied;
+  });
   const std::string scope = listed ? fmt::format("topic:{}:", topic) : "broker:";
   std::vector<SettingChange> out;
   if (safer.unclean_elections != now.unclean_elections)
     out.push_back({scope, "unclean.leader.election.enable", "true", "false"});
   if (safer.min_isr != now.min_isr) {
-    out.push_back(
-        {scope, "min.insync.replicas", std::to_string(now.min_isr), std::to_string(safer.min_isr)});
+    out.push_back({scope,
+                   !listed && topic == txn::kStateTopic ? "transaction.state.log.min.isr"
+                                                        : "min.insync.replicas",
+                   std::to_string(now.min_isr), std::to_string(safer.min_isr)});
   }
   if (safer.elr != now.elr && model.cluster.has_zookeeper())
     out.push_back({"", "metadata", "zookeeper", "kraft"});

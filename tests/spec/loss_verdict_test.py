@@ -310,6 +310,20 @@ class Remedies(Case):
                            'the last copy was destroyed when the disk of broker-2 was wiped',
                            f'{UNCLEAN}=false', f'{MIN_ISR}=3')
 
+    def test_a_change_that_has_emptied_the_elr_is_the_cause(self):
+        result = outcome([*LAST_IN_SYNC, change('25s', MIN_ISR, 2)], {'config': {MIN_ISR: 3}})
+        self.blames(result, 'only 1 replica when min.insync.replicas changed')
+        self.assertEqual(result['explained_losses'][0]['remedy'], [])
+
+    def test_the_transaction_log_has_its_own_min_isr(self):
+        result = run('--explain', disk={'torn': False}, duration='120s',
+                     topics=[{**TOPIC, 'config': {MIN_ISR: 2}}],
+                     clients=[{'transfers': {'topic': 't', 'rate': '2/s'}}],
+                     faults=[{'at': '10s', 'for': '30s', 'stop': 'broker(3)'},
+                             {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}])
+        self.assertIn('broker:transaction.state.log.min.isr=3', result['loss_experiment']['set'])
+        self.assertEqual(result['loss_experiment']['lost_after'], 0)
+
     def test_the_report_shows_the_remedy_and_its_test(self):
         text = call(['run'], {'topics': [{**TOPIC, 'config': {UNCLEAN: True}}], 'duration': '100s',
                               'clients': [producer(rate='10/s')], 'faults': LAST_IN_SYNC},
