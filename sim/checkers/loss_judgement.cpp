@@ -210,6 +210,7 @@ std::optional<LossFacts> facts_of(const ClusterState& state, const PartitionStat
   const bool unclean = failures.unclean && (enabled || partition.unclean_asked || were_allowed);
   if (!unclean && out.failure.empty()) return std::nullopt;
   out.min_isr = partition.effective_min_isr();
+  out.replication_factor = std::ssize(partition.replicas);
   out.unclean_enabled = enabled || (unclean && !partition.unclean_asked);
   out.copies = copies_of(partition, cut);
   if (unclean && !out.unclean_enabled &&

@@ -100,7 +100,7 @@ struct Violation {
 struct LossFacts {
   std::string failure;  // "2 replicas lost data ..."; empty if only an unclean election explains it
   std::string limit;    // "replication factor 3 tolerates ...", if no setting raises that limit
-  std::int64_t min_isr = 1;
+  std::int64_t min_isr = 1, replication_factor = 1;
   bool unclean_enabled = false;
   std::map<NodeId, Offset> copies;  // log ends of the replicas that had the first lost record
 };

@@ -162,9 +162,8 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
   }
   test.loses_all_replicas = risk.fixed.depends_on(drill.failures[test.failure].without_power);
   // A run that ends with an explained loss has still measured its waits.
-  const bool may_miss_loss = std::ranges::any_of(
-      measured.possible_losses, [&](const auto& one) { return one.second == measured.reason; });
-  if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0 && !may_miss_loss) {
+  if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0 &&
+      !measured.may_miss_loss) {
     test.problem = measured.reason;
   } else if (test.after.lost == 0 && measured.possible_losses.contains(risk.topic)) {
     test.problem = measured.possible_losses.at(risk.topic);

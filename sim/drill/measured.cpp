@@ -26,10 +26,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
                                    cause, stalls_transactions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, possible_losses, digest, all, topics,
-                                   failed, outage_ms, errors, records, any_acked, p99_write_ms,
-                                   p99_end_to_end_ms, causes, exits, settings, owners, trials,
-                                   plots)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, may_miss_loss, possible_losses,
+                                   digest, all, topics, failed, outage_ms, errors, records,
+                                   any_acked, p99_write_ms, p99_end_to_end_ms, causes, exits,
+                                   settings, owners, trials, plots)
 
 namespace {
 
@@ -253,11 +253,15 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
     if (one.kind == run::Milestones::Entry::Kind::kExited)
       out.exits[one.detail].insert(run.world().name(*one.node));
   }
-  for (const auto& [topic, doubt] : run::possible_losses(run))
-    out.possible_losses[topic] = doubt.text();
   run::Evidence evidence;
   evidence.warm_up = warm_up;
-  return run::judge(run, evidence);
+  run::Outcome outcome = run::judge(run, evidence);
+  if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
+  for (const run::PossibleLoss& loss : run::possible_losses(run)) {
+    out.may_miss_loss = out.may_miss_loss || loss.reason.text() == out.reason;
+    if (!loss.acks_one) out.possible_losses[loss.topic] = loss.reason.text();
+  }
+  return outcome;
 }
 
 }  // namespace
@@ -271,7 +275,6 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   Measured out;
   run::Outcome outcome = outcome_of(model, seed, warm_up, wanted, out);
   out.verdict = outcome.verdict;
-  if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
   out.errors = run::failed_sends(outcome);

@@ -53,8 +53,10 @@ inline constexpr std::array kDisordered = {"stored twice", "reordered", "deliver
 
 struct Measured {
   run::Verdict verdict = run::Verdict::kPass;
-  std::string reason;                                  // why it is no pass
-  std::map<std::string, std::string> possible_losses;  // by topic: why a sample may miss one
+  std::string reason;          // why it is no pass
+  bool may_miss_loss = false;  // that is the reason
+  // By topic: why a sample may miss a loss of committed records.
+  std::map<std::string, std::string> possible_losses;
   std::uint64_t digest = 0;
   ClientImpact all;
   // Those with any impact. Offset commits count for __consumer_offsets, and transactions for

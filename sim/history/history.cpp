@@ -482,9 +482,18 @@ void History::offset_commit_succeeded(const Committer& who, Instant since, Insta
   Waiter& waiter = commit_waiter(who);
   if (waiter.failing()) waiter.failed(since, now);
   waiter.succeeded(since, now);
-  std::erase_if(expelled_, [&](const Committer& other) {
-    if (other.key != who.key) return false;
-    if (Waiter& own = commit_waiter(other); own.failing()) {
+  end_expulsions(who.key, now);
+}
+
+void History::member_joined(ReaderId reader, Instant now) {
+  ++readers_[reader].rebalances;
+  end_expulsions(readers_[reader].group, now);
+}
+
+void History::end_expulsions(const std::string& group, Instant now) {
+  std::erase_if(expelled_, [&](const Committer& who) {
+    if (who.key != group) return false;
+    if (Waiter& own = commit_waiter(who); own.failing()) {
       own.failed(now, now);
       own.stop();
     }
@@ -493,7 +502,7 @@ void History::offset_commit_succeeded(const Committer& who, Instant since, Insta
 }
 
 void History::committer_stopped(const Committer& who, Instant last_look) {
-  if (expelled_.erase(who) > 0) commit_waiter(who).stop();
+  if (expelled_.erase(who) > 0) commit_waiter(who).failed(last_look, last_look);
   commit_waiter(who).interrupt({last_look});
   refusals_.erase(who);
 }

@@ -288,6 +288,7 @@ class History {
   // ---- consumers --------------------------------------------------------------------------------
   [[nodiscard]] ReaderId add_reader(Reader reader);
   [[nodiscard]] Reader& reader(ReaderId id) { return readers_[id]; }
+  void member_joined(ReaderId reader, Instant now);
   // It wants these topics from now on, and no others.
   void subscribed(ReaderId reader, const std::set<std::string>& topics, Instant now);
   void assigned(ReaderId reader, PartitionRef ref, Instant now);
@@ -329,7 +330,7 @@ class History {
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }
   // A refusal because its partitions go to other members ends a member's wait, unless it keeps
   // getting records and commits none of them. If it has lost its place while the commit was
-  // stalled, its offsets wait until any member of the group commits.
+  // stalled, its offsets wait until any member of the group joins or commits.
   void offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
                             Instant now);
   // Offsets whose commit had failed have waited until now.
@@ -337,7 +338,7 @@ class History {
   void committer_stopped(const Committer& who, Instant last_look);
   // Whether a commit has failed, and none has succeeded since.
   [[nodiscard]] bool owes_commit(const Committer& who) const;
-  // Whether it has lost its place during a stalled commit, and its group has not committed since.
+  // Whether it has lost its place during a stalled commit, and that wait goes on.
   [[nodiscard]] bool awaits_group(const Committer& who) const { return expelled_.contains(who); }
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 
@@ -388,6 +389,7 @@ class History {
   Partition& partition_at(PartitionRef ref);
   void begin_wait(PartitionRef ref, Partition& partition, Reading& reading, Instant now);
   void begin_unreplicated(PartitionRef ref, Partition& partition, Instant now);
+  void end_expulsions(const std::string& group, Instant now);
   // Why the reader's group has committed an offset that the reader has not reached.
   [[nodiscard]] Skip why_committed(ReaderId reader, PartitionRef ref, Offset offset) const;
 

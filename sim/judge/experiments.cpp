@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <map>
 #include <memory>
 #include <utility>
@@ -229,7 +230,8 @@ Duration time_like(const Impact::Wait& other, const Impact::Wait& like) {
 }
 
 // Any change may send records without a key to other partitions, and the wait goes with them. This
-// is the longest time that a wait in the topic has the claim's causes, of those in which it grew.
+// is the longest time that a wait in the topic has the claim's causes, of those in which it
+// changed.
 Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impact& before,
                     const Impact& after) {
   const Impact::Wait& wait = *claim.wait;
@@ -246,7 +248,8 @@ Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impa
   for (const Impact::Wait& one : after.*claim.list->waits) {
     if (one.topic != wait.topic || one.who != wait.who) continue;
     const Duration time = time_like(one, wait);
-    if (time > earlier[one.partition] + history::kStall) out = std::max(out, time);
+    if (std::abs((time - earlier[one.partition]).ns) > history::kStall.ns)
+      out = std::max(out, time);
   }
   return out;
 }
@@ -372,7 +375,9 @@ std::optional<LossExperiment> try_remedies(const scenario::Model& model, const O
     }
   }
   if (out.changes.empty()) return std::nullopt;
-  out.before = out.after = outcome.counts.at("lost");
+  out.acknowledged = outcome.counts.at("lost") > 0;
+  const char* count = out.acknowledged ? "lost" : "explained losses";
+  out.before = out.after = outcome.counts.at(count);
   scenario::Model base = model;
   for (const auto& change : out.changes) base = with_changed_faults(std::move(base), change);
   const Result<scenario::Model> changed =
@@ -383,7 +388,7 @@ std::optional<LossExperiment> try_remedies(const scenario::Model& model, const O
   }
   const std::optional<Outcome> after = run_again(changed.value(), outcome, options, finish);
   if (!after) return std::nullopt;
-  out.after = after->counts.at("lost");
+  out.after = after->counts.at(count);
   Experiment costs;
   add_side_effects(outcome, *after, costs);
   out.side_effects = std::move(costs.side_effects);

@@ -328,7 +328,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   const Excess much = too_much(outcome, run, counter);
   const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
   if (!lost && outcome.expected == to_string(Verdict::kPass)) {
-    for (const auto& [topic, doubt] : possible_losses(run)) little.push_back(doubt);
+    for (const PossibleLoss& loss : possible_losses(run)) little.push_back(loss.reason);
   }
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
   const std::vector<Reason> unjudged = not_judged(outcome);

@@ -4,11 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/txn/records.hpp"
 #include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/names.hpp"
 #include "sim/judge/failover_replay.hpp"
+#include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::run {
 namespace {
@@ -42,7 +44,7 @@ Durability durability_at(const checkers::ClusterState& state, const PartitionSta
   return out;
 }
 
-// The smaller changes come first.
+// The smaller changes come first. A min ISR that one stopped broker undercuts comes last.
 std::vector<Durability> safer_than(const Durability& now, std::int64_t replication_factor) {
   std::vector<Durability> out;
   for (const bool acks_all : std::set{now.acks_all, true}) {
@@ -53,9 +55,11 @@ std::vector<Durability> safer_than(const Durability& now, std::int64_t replicati
       }
     }
   }
-  std::ranges::stable_sort(out, {}, [&now](const Durability& one) {
-    return (one.unclean_elections != now.unclean_elections) + (one.min_isr != now.min_isr) +
-           (one.elr != now.elr) + (one.acks_all != now.acks_all);
+  std::ranges::stable_sort(out, {}, [&](const Durability& one) {
+    return std::pair(one.min_isr > now.min_isr && one.min_isr == replication_factor,
+                     (one.unclean_elections != now.unclean_elections) +
+                         (one.min_isr != now.min_isr) + (one.elr != now.elr) +
+                         (one.acks_all != now.acks_all));
   });
   return out;
 }
@@ -85,7 +89,7 @@ std::optional<Remedy> remedy_for(const Run& run, const PartitionState& partition
   }
   std::vector<Remedy> all;
   std::int64_t most = 0;
-  for (const Durability& one : safer_than(now, std::ssize(partition.replicas))) {
+  for (const Durability& one : safer_than(now, cut.judgement.facts->replication_factor)) {
     const ReplayedLoss left = *replay_loss(run, partition, cut, now, one);
     all.push_back(
         {one, left.of_cut == 0, std::min(lost.all - left.all, lost.of_cut - left.of_cut)});
@@ -126,9 +130,14 @@ SettingChange all_acks() { return {"client:", "acks", "1", "all"}; }
 
 std::vector<SettingChange> changes_between(const Durability& now, const Durability& safer,
                                            const scenario::Model& model, const std::string& topic) {
-  const bool listed = std::ranges::any_of(model.topics, [&topic](const scenario::Topic& one) {
+  const auto is_listed = [&topic](const scenario::Topic& one) {
     return one.name == topic && !one.implied;
-  });
+  };
+  const bool listed = std::ranges::any_of(model.topics, is_listed) ||
+                      std::ranges::any_of(model.faults, [&](const scenario::Fault& fault) {
+                        const auto* created = fault.action.as<scenario::faults::CreateTopic>();
+                        return created != nullptr && is_listed(created->topic);
+                      });
   const std::string scope = listed ? fmt::format("topic:{}:", topic) : "broker:";
   std::vector<SettingChange> out;
   if (safer.unclean_elections != now.unclean_elections)
@@ -175,7 +184,8 @@ std::vector<std::string> survivors_of(const PartitionState& partition, const Gho
 std::string last_copy_text(const PartitionState& partition, const GhostCut& cut) {
   if (const auto survivors = survivors_of(partition, cut); !survivors.empty()) {
     return fmt::format("{} still had some of the records, but {} not elected",
-                       fmt::join(survivors, " and "), survivors.size() == 1 ? "was" : "were");
+                       fmt::join(survivors, survivors.size() > 2 ? ", " : " and "),
+                       survivors.size() == 1 ? "was" : "were");
   }
   const LossEvent* last = nullptr;
   for (const LossEvent& loss : partition.losses) {
@@ -207,7 +217,12 @@ void add_remedies(Outcome& outcome, const Run& run) {
                                   state.has_zookeeper() ? "ZooKeeper mode" : "the cluster");
     loss.remedy = changes_between(now, remedy->settings, run.plan().model,
                                   topic_name(outcome, loss.partition.topic));
-    loss.advice = fmt::format("to {} it: {}", remedy->complete ? "prevent" : "reduce",
+    // KRaft fences brokers at other times than ZooKeeper.
+    const bool guessed = state.has_zookeeper() && remedy->settings.elr;
+    loss.advice = fmt::format("{}: {}",
+                              guessed            ? "this may help"
+                              : remedy->complete ? "to prevent it"
+                                                 : "to reduce it",
                               changes_text(loss.remedy));
   }
 }

@@ -101,7 +101,8 @@ struct Experiment {
 // The same run with the remedies of all its losses.
 struct LossExperiment {
   std::vector<checkers::SettingChange> changes;
-  std::int64_t before = 0, after = 0;  // acknowledged records lost
+  std::int64_t before = 0, after = 0;  // records lost
+  bool acknowledged = true;            // false: none of those was lost, and committed ones count
   std::string problem;                 // why the scenario cannot run so; else empty
   std::vector<std::string> side_effects;
 };

@@ -406,12 +406,6 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
                     "fewer and shorter rebalances",
                     in_seconds(longest_record(model), 1)));
   }
-  if (outcome.counts.at("lost") == 0 && outcome.counts.at("leader changes") > 0 &&
-      std::ranges::any_of(model.clients, scenario::has_acks_one)) {
-    out.emplace_back(
-        "the exact run may lose records: with acks=1 a change of leader can lose the last few, "
-        "and a sample rarely has one of them; run with --sample 1");
-  }
   return out;
 }
 

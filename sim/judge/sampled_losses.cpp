@@ -2,27 +2,42 @@
 
 #include <fmt/format.h>
 
-#include <optional>
-#include <set>
+#include <algorithm>
+#include <map>
 #include <string_view>
 #include <utility>
+
+#include "sim/scenario/sample.hpp"
 
 namespace logarium::run {
 namespace {
 
-// Empty if each leader had the records of the one before it.
-std::string_view risky_election(const checkers::PartitionState& partition) {
-  using Kind = checkers::LossEvent::Kind;
-  std::set<NodeId> damaged;
-  std::optional<NodeId> leader;
-  for (const checkers::LossEvent& event : partition.losses) {
-    if (event.kind == Kind::kPowerLoss || event.kind == Kind::kWipe) damaged.insert(*event.replica);
-    if (event.kind == Kind::kUncleanElection) return "had an unclean election";
-    const bool last_known = event.kind == Kind::kLastKnownElection;
-    if ((event.kind != Kind::kElection && !last_known) || !event.replica) continue;
-    // A leader follows itself only if no other replica could take over.
-    const bool alone = std::exchange(leader, event.replica) == event.replica;
-    if ((alone || last_known) && damaged.contains(*event.replica))
+using checkers::LossEvent;
+
+// Whether the replica became leader after this power loss or wipe, before it had caught up.
+bool leads_after(const FailoverLog& log, PartitionRef partition, const LossEvent& damage) {
+  const NodeId id = *damage.replica;
+  const auto back = std::ranges::find_if(log.brokers(), [&](const auto& change) {
+    return change.broker == id && change.registered && change.event > damage.cause.event;
+  });
+  if (back == log.brokers().end()) return false;
+  bool in_isr = false;
+  for (const FailoverLog::IsrChange& change : log.of(partition)) {
+    const bool was_in_isr = std::exchange(in_isr, std::ranges::count(change.isr, id) > 0);
+    if (change.event < back->event || !change.leader) continue;
+    if (change.leader == id) return true;
+    if (in_isr && !was_in_isr) return false;
+  }
+  return false;
+}
+
+// Empty if each leader had the committed records of the one before it.
+std::string_view risky_election(const FailoverLog& log, const checkers::PartitionState& partition) {
+  for (const LossEvent& loss : partition.losses) {
+    if (loss.kind == LossEvent::Kind::kUncleanElection) return "had an unclean election";
+    const bool damages =
+        loss.kind == LossEvent::Kind::kPowerLoss || loss.kind == LossEvent::Kind::kWipe;
+    if (damages && leads_after(log, partition.ref, loss))
       return "went on with a replica that had lost power or its disk";
   }
   return {};
@@ -30,19 +45,28 @@ std::string_view risky_election(const checkers::PartitionState& partition) {
 
 }  // namespace
 
-std::map<std::string, Reason> possible_losses(const Run& run) {
-  std::map<std::string, Reason> out;
-  if (run.plan().model.sample == 1) return out;
-  std::set<std::string_view> written;
-  for (const scenario::Client& client : run.plan().model.clients) written.insert(client.topic);
+std::vector<PossibleLoss> possible_losses(const Run& run) {
+  if (run.plan().model.sample == 1) return {};
+  std::map<std::string_view, bool> has_acks_one;  // by topic that is written to
+  for (const scenario::Client& client : run.plan().model.clients) {
+    if (!client.topic.empty()) has_acks_one[client.topic] |= scenario::has_acks_one(client);
+  }
+  std::map<std::string, PossibleLoss> found;
   for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
-    if (topic.empty() || !written.contains(topic) || out.contains(topic)) continue;
-    const std::string_view election = risky_election(partition);
-    if (election.empty()) continue;
-    out[topic] = {fmt::format("{}-{} {}, and the sample may miss a loss; run with --sample 1",
-                              topic, partition.ref.partition.value(), election)};
+    if (!has_acks_one.contains(topic) || partition.leader_changes == 0) continue;
+    const bool known = found.contains(topic);
+    if (known && !found.at(topic).acks_one) continue;
+    const std::string_view election = risky_election(run.milestones().failovers(), partition);
+    if (election.empty() && (known || !has_acks_one.at(topic))) continue;
+    const std::string text = fmt::format(
+        "{}-{} {}, and the sample may miss a loss; run with --sample 1", topic,
+        partition.ref.partition.value(),
+        election.empty() ? "changed its leader under a producer with acks=1" : election);
+    found[topic] = {topic, {text}, election.empty()};
   }
+  std::vector<PossibleLoss> out;
+  for (auto& [topic, loss] : found) out.push_back(std::move(loss));
   return out;
 }
 

@@ -260,7 +260,7 @@ void WireReads::hear_assignment(Ledger::Line line, const Client& client, const M
     Membership& own = memberships_[client.node].at(group);
     if (as<protocol::SyncGroupResponse>(response).error_code == protocol::ErrorCode::kNone)
       own.joins_until = Instant{0};
-    ++history().reader(reader_of_group(group)).rebalances;
+    history().member_joined(reader_of_group(group), run_.world().now());
   } else if (is<protocol::ConsumerGroupHeartbeatResponse>(response)) {
     const auto& told = as<protocol::ConsumerGroupHeartbeatResponse>(response);
     const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
@@ -275,7 +275,7 @@ void WireReads::hear_assignment(Ledger::Line line, const Client& client, const M
         history().discovered(reader_of_group(asked.group_id), *name, own.since);
     }
     subscribe(asked.group_id);
-    ++history().reader(reader_of_group(asked.group_id)).rebalances;
+    history().member_joined(reader_of_group(asked.group_id), run_.world().now());
   }
 }
 

@@ -37,16 +37,19 @@ bool is_offset_ahead(const Scene& scene, const std::string& group,
   return false;
 }
 
+Cause late_polls_of(const history::Reader& reader) {
+  const history::Reader::LatePolls& late = reader.late_polls;
+  return {Why::kLatePolls,
+          {},
+          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
+           2 * late.longest.whole_ms()}};
+}
+
 }  // namespace
 
 std::optional<Cause> Blame::late_polls_in(const std::string& group) const {
   for (const history::Reader& reader : history_.readers()) {
-    const history::Reader::LatePolls& late = reader.late_polls;
-    if (reader.group != group || (!late.lately && scene_.world.now() > late.until)) continue;
-    return Cause{Why::kLatePolls,
-                 {},
-                 {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
-                  2 * late.longest.whole_ms()}};
+    if (reader.group == group && reader.late_polls.lately) return late_polls_of(reader);
   }
   return std::nullopt;
 }
@@ -218,11 +221,13 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
       (cause.advice.setting.empty() || !reaches_any(*owner)))
     cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
-  const bool follows = (cause.why == Why::kBusy && reader.late_polls.lately) ||
-                       cause.why == Why::kRebalance || cause.why == Why::kNoOwner ||
-                       cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember ||
-                       cause.why == Why::kStoppedPolling;
-  return follows ? late_polls_in(reader.group).value_or(cause) : cause;
+  const bool rebalances = cause.why == Why::kRebalance || cause.why == Why::kNoOwner ||
+                          cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember ||
+                          cause.why == Why::kStoppedPolling;
+  const bool follows = reader.late_polls.lately
+                           ? rebalances || cause.why == Why::kBusy
+                           : rebalances && scene_.world.now() <= reader.late_polls.until;
+  return follows ? late_polls_of(reader) : cause;
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

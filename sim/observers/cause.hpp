@@ -150,8 +150,12 @@ struct WhyRow {
   return row_of(why).name == row_of(Why::kFollower).name;
 }
 
+[[nodiscard]] inline bool is_under_min_isr(Why why) {
+  return why == Why::kUnderMinIsr || why == Why::kRestartedReplica;
+}
+
 [[nodiscard]] inline bool lacks_replicas(Why why) {
-  return why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kCorruptBatch ||
+  return is_under_min_isr(why) || why == Why::kThrottledOutOfIsr || why == Why::kCorruptBatch ||
          why == Why::kCannotRejoin || waits_for_follower(why);
 }
 
@@ -207,10 +211,6 @@ struct Cause {
 
   bool operator==(const Cause&) const = default;
 };
-
-[[nodiscard]] inline bool is_under_min_isr(Why why) {
-  return why == Why::kUnderMinIsr || why == Why::kRestartedReplica;
-}
 
 // Whether the client itself could say no more than that its request has not succeeded.
 [[nodiscard]] inline bool is_vague(const Cause& cause) {

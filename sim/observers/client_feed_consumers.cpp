@@ -222,7 +222,7 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
         committer(node), std::exchange(client.commits_since, std::nullopt).value_or(now), now);
     end_rewind(node, *acked, now);
   } else if (note.is<note::MemberJoined>()) {
-    ++history_.reader(reader).rebalances;
+    history_.member_joined(reader, scene.world.now());
   } else if (note.is<note::ProcessEnded>()) {
     client.without_offset.clear();
     client.commits_since.reset();

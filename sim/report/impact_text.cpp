@@ -283,14 +283,16 @@ std::string experiments_text(const Outcome& outcome) {
   if (!outcome.experiments) return {};
   std::string out = "\nExperiments\n";
   if (const auto& loss = outcome.loss_experiment) {
-    out += fmt::format("  with {}: {}\n", changes_text(loss->changes),
-                       !loss->problem.empty()
-                           ? "cannot be tried: " + loss->problem
-                           : fmt::format("{}{} acknowledged records lost instead of {}",
-                                         loss->after > loss->before    ? "WORSE: "
-                                         : loss->after == loss->before ? "NO EFFECT: "
-                                                                       : "",
-                                         loss->after, loss->before));
+    out += fmt::format(
+        "  with {}: {}\n", changes_text(loss->changes),
+        !loss->problem.empty()
+            ? "cannot be tried: " + loss->problem
+            : fmt::format("{}{} {} records lost instead of {}",
+                          loss->after > loss->before    ? "WORSE: "
+                          : loss->after == loss->before ? "NO EFFECT: "
+                                                        : "",
+                          loss->after, loss->acknowledged ? "acknowledged" : "committed",
+                          loss->before));
     for (const std::string& effect : loss->side_effects) out += "    but " + effect + '\n';
   }
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";

@@ -16,6 +16,9 @@ EARLIER = {'at': '1s', 'for': '1s', 'power loss': 'broker(3)'}
 LAST_IN_SYNC = [{'at': '20s', 'stop': 'broker(3)'},
                 {'at': '23s', 'for': '17s', 'stop': 'broker(2)'},
                 {'at': '26s', 'for': '1s', 'power loss': 'broker(1)'}]
+# Broker 1 is the only replica in sync when it loses power.
+ALONE = [{'at': '3s', 'for': '40s', 'stop': 'broker(2)'},
+         {'at': '20s', 'for': '5s', 'power loss': 'broker(1)'}]
 
 
 def outcome(faults, topic=None, sends=None, options=(), **more):
@@ -314,6 +317,39 @@ class Remedies(Case):
         result = outcome([*LAST_IN_SYNC, change('25s', MIN_ISR, 2)], {'config': {MIN_ISR: 3}})
         self.blames(result, 'only 1 replica when min.insync.replicas changed')
         self.assertEqual(result['explained_losses'][0]['remedy'], [])
+
+    def test_a_remedy_fits_the_replicas_at_the_time_of_the_loss(self):
+        def remedy(min_isr, replicas, *faults):
+            moved = {'at': '70s', 'reassign': {'partition': 't-0', 'replicas': replicas}}
+            result = outcome([*faults, moved], {'assignment': [[1, 2]], 'config': {MIN_ISR: min_isr}})
+            return result['explained_losses'][0]['remedy']
+        both = {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}
+        self.assertEqual(remedy(2, [1, 2, 3], both), [])
+        self.assertEqual(remedy(1, [1], *ALONE), [f'topic:t:{MIN_ISR}=2'])
+
+    def test_a_remedy_reaches_a_topic_that_a_fault_creates(self):
+        created = {'name': 't', 'assignment': [[1, 2]], 'config': {MIN_ISR: 1}}
+        result = outcome([{'at': '0s', 'create topic': created}, *ALONE], {'name': 'other'},
+                         options=['--explain'])
+        self.assertGreater(result['loss_experiment']['lost_before'], 0)
+        self.assertEqual(result['loss_experiment']['lost_after'], 0)
+
+    def test_with_acks_0_the_experiment_counts_committed_records(self):
+        faults = [{'at': '3s', 'for': '30s', 'stop': 'broker(2)'},
+                  {'at': '20s', 'for': '30s', 'stop': 'broker(1)'}]
+        tried = outcome(faults, {'assignment': [[1, 2]], 'config': {MIN_ISR: 1, UNCLEAN: True}},
+                        {'acks': 0}, ['--explain'])['loss_experiment']
+        self.assertGreater(tried['lost_before'], 0)
+        self.assertEqual(tried['lost_after'], 0)
+
+    def test_a_min_isr_of_all_replicas_is_the_last_resort(self):
+        faults = [{'at': '3s', 'for': '27s', 'stop': 'broker(2)'},
+                  {'at': '5s', 'for': '25s', 'stop': 'broker(3)'},
+                  {'at': '20s', 'for': '25s', 'power loss': 'broker(1)'}]
+        tried = outcome(faults, {'config': {MIN_ISR: 1, UNCLEAN: True}},
+                        options=['--explain'])['loss_experiment']
+        self.assertIn(f'topic:t:{MIN_ISR}=2', tried['set'])
+        self.assertEqual(tried['lost_after'], 0)
 
     def test_the_transaction_log_has_its_own_min_isr(self):
         result = run('--explain', disk={'torn': False}, duration='120s',

@@ -45,6 +45,23 @@ class RollingRestart(Case):
                          if cause['why'] == 'no leader')
         self.assertIn('broker-2 has restarted', leaderless['text'])
 
+    def test_a_coordinator_that_waits_for_a_restarted_replica_names_its_topic(self):
+        offsets = {'name': '__consumer_offsets', 'assignment': [[3, 1, 2]], 'config': MIN_ISR}
+        result = run(cluster={'brokers': 4}, faults=restarts(10, 12),
+                     topics=[{'name': 't', 'assignment': [[3, 4]]}, offsets],
+                     clients=[producer(rate='10/s'), member(commit='after processing')])
+        self.wait(result, 'without_offset_commits', 5, 12, '__consumer_offsets: under min ISR',
+                  SESSION)
+
+    def test_a_wait_that_moves_to_another_partition_is_no_gain(self):
+        topic = {'name': 't', 'assignment': [[1, 2], [2, 3], [3, 1]], 'config': MIN_ISR}
+        case = {'topics': [topic], 'clients': [producer(rate='100/s')], 'duration': '100s',
+                'faults': restarts(10, 30, 50)}
+        (tried,) = (one for one in run('--explain', **case)['experiments']
+                    if one['setting'] == SESSION)
+        control = run('--set', f'{SESSION}=3000', **case)['availability']['without_writes']
+        self.assertAlmostEqual(tried['after_s'], control[0]['total_s'], delta=1.5)
+
     def test_a_single_replica_is_named(self):
         for replicas in [1], [1, 2]:
             result = run(topics=[{'name': 't', 'assignment': [replicas]}], clients=[producer()],
@@ -125,6 +142,12 @@ class Offsets(Case):
     def test_they_wait_to_the_end_of_a_run_in_which_nobody_commits_again(self):
         phases = {'chaos': '70s'}, {'heal': 'quorum'}, {'quiesce': '20s'}
         self.assertGreaterEqual(self.stalled_commits(phases=phases), 40)
+
+    def test_they_wait_no_longer_than_the_outage_if_nothing_is_left_to_commit(self):
+        self.assertIn(self.stalled_commits({'at': '95s', 'delete topic': 't'}), range(65, 100))
+
+    def test_they_have_waited_until_the_members_crashed(self):
+        self.assertGreaterEqual(self.stalled_commits({'at': '90s', 'crash': 'members(g)'}), 55)
 
     def test_they_wait_only_until_another_member_commits(self):
         cut = {'at': '90s', 'for': '120s', 'cut': {'from': 'client(consumer-1)', 'to': 'brokers'}}

@@ -25,12 +25,29 @@ class Doubts(unittest.TestCase):
         def verdicts(replicas, fault, **cluster):
             case = {'cluster': cluster, 'topics': [{'name': 't', 'assignment': [replicas]}],
                     'clients': [load(1)], 'duration': '60s',
-                    'faults': [{'at': '10s', 'for': '20s', fault: ['broker(1)', 'broker(2)']}]}
+                    'faults': [{'at': '10s', 'for': '20s', fault: 'brokers'}]}
             return run(**case)['verdict'], run('--sample', '100', **case)['verdict']
         for cluster in {}, {'elr': False}, {'metadata': 'zookeeper'}:
-            for replicas in [1], [1, 2]:
+            for replicas in [1], [1, 2], [1, 2, 3]:
                 self.assertEqual(verdicts(replicas, 'power loss', **cluster),
                                  ('fail', 'inconclusive'), (cluster, replicas))
+
+    def test_a_damaged_replica_that_takes_over_from_another_leader(self):
+        case = {'cluster': {'elr': False}, 'duration': '70s', 'clients': [load(10)],
+                'topics': [{'name': 't', 'assignment': [[1, 2, 3]],
+                            'config': {'min.insync.replicas': 2}}],
+                'faults': [{'at': '13s', 'for': '10s', 'power loss': 'broker(1)'},
+                           {'at': '8s', 'for': '3s', 'wipe': 'broker(2)'},
+                           {'at': '12s', 'for': '3s', 'power loss': 'broker(3)'}]}
+        self.assertEqual(run(**case)['verdict'], 'fail')
+        self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
+
+    def test_a_replica_that_has_caught_up_may_lead(self):
+        faults = [{'at': f'{10 + 45 * i}s', 'for': '12s', 'power loss': f'broker({i + 1})'}
+                  for i in range(3)]
+        result = run('--sample', '10', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     clients=[load(100)], duration='170s', faults=faults)
+        self.assertEqual((result['verdict'], result['counts']['leader changes']), ('pass', 2))
 
     def test_a_failure_that_loses_nothing_leaves_no_doubt(self):
         for replicas, fault in ([1, 2, 3], 'power loss'), ([1, 2], 'crash'), ([1], 'stop'):

@@ -65,8 +65,8 @@ class Sampling(unittest.TestCase):
     def test_a_loss_with_acks_1_that_the_sample_may_miss_is_named(self):
         for acks, named in (1, True), ('all', False):
             model = scenario({'config': {'acks': acks}}, faults=CRASH)
-            text = self.program(model, '--sample', 100).stdout
-            self.assertEqual('the exact run may lose records' in text, named, text)
+            text = self.program(model, '--sample', 100, code=INCONCLUSIVE if named else 0).stdout
+            self.assertEqual('acks=1, and the sample may miss a loss' in text, named, text)
 
     def test_a_stall_just_above_a_second_decides_no_limit(self):
         def code(pause):
