@@ -14,7 +14,7 @@ namespace {
 
 using checkers::LossEvent;
 
-// Whether the replica became leader after this power loss or wipe, before it had caught up.
+// Whether the replica became leader after this failure, before it had caught up.
 bool leads_after(const FailoverLog& log, PartitionRef partition, const LossEvent& damage) {
   const NodeId id = *damage.replica;
   const auto back = std::ranges::find_if(log.brokers(), [&](const auto& change) {
@@ -28,17 +28,21 @@ bool leads_after(const FailoverLog& log, PartitionRef partition, const LossEvent
     if (change.leader == id) return true;
     if (in_isr && !was_in_isr) return false;
   }
-  return false;
+  // In ZooKeeper mode a leader that returns at once may stay in its epoch.
+  return log.of(partition).back().leader == id;
 }
 
 // Empty if each leader had the committed records of the one before it.
-std::string_view risky_election(const FailoverLog& log, const checkers::PartitionState& partition) {
+std::string_view risky_election(const Run& run, const checkers::PartitionState& partition) {
+  // The machine of a crashed process may lose power later, which leaves no event of its own.
+  const bool power_losses = run.world().fault_counts().of(world::FaultKind::kPowerLoss) > 0;
   for (const LossEvent& loss : partition.losses) {
     if (loss.kind == LossEvent::Kind::kUncleanElection) return "had an unclean election";
-    const bool damages =
-        loss.kind == LossEvent::Kind::kPowerLoss || loss.kind == LossEvent::Kind::kWipe;
-    if (damages && leads_after(log, partition.ref, loss))
-      return "went on with a replica that had lost power or its disk";
+    const bool damages = loss.kind == LossEvent::Kind::kPowerLoss ||
+                         loss.kind == LossEvent::Kind::kWipe ||
+                         (loss.kind == LossEvent::Kind::kUncleanStop && power_losses);
+    if (damages && leads_after(run.milestones().failovers(), partition.ref, loss))
+      return "went on with a replica that may have lost data";
   }
   return {};
 }
@@ -54,11 +58,12 @@ std::vector<PossibleLoss> possible_losses(const Run& run) {
   std::map<std::string, PossibleLoss> found;
   for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
-    if (!has_acks_one.contains(topic) || partition.leader_changes == 0) continue;
+    if (!has_acks_one.contains(topic) || partition.leader_epoch.value() < 0) continue;
     const bool known = found.contains(topic);
     if (known && !found.at(topic).acks_one) continue;
-    const std::string_view election = risky_election(run.milestones().failovers(), partition);
-    if (election.empty() && (known || !has_acks_one.at(topic))) continue;
+    const std::string_view election = risky_election(run, partition);
+    if (election.empty() && (known || !has_acks_one.at(topic) || partition.leader_changes == 0))
+      continue;
     const std::string text = fmt::format(
         "{}-{} {}, and the sample may miss a loss; run with --sample 1", topic,
         partition.ref.partition.value(),

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Expectations on which a sample would disagree with the exact run are not judged."""
 
+import itertools
 import unittest
 
 from verdict_test import member, producer, run
@@ -22,15 +23,15 @@ class Doubts(unittest.TestCase):
         self.assertIn('not judged', str(sampled['reasons']))
 
     def test_a_loss_that_the_sample_has_no_record_of(self):
-        def verdicts(replicas, fault, **cluster):
+        def verdicts(replicas, time, **cluster):
             case = {'cluster': cluster, 'topics': [{'name': 't', 'assignment': [replicas]}],
                     'clients': [load(1)], 'duration': '60s',
-                    'faults': [{'at': '10s', 'for': '20s', fault: 'brokers'}]}
+                    'faults': [{'at': '10s', 'for': time, 'power loss': 'brokers'}]}
             return run(**case)['verdict'], run('--sample', '100', **case)['verdict']
         for cluster in {}, {'elr': False}, {'metadata': 'zookeeper'}:
-            for replicas in [1], [1, 2], [1, 2, 3]:
-                self.assertEqual(verdicts(replicas, 'power loss', **cluster),
-                                 ('fail', 'inconclusive'), (cluster, replicas))
+            for replicas, time in itertools.product(([1], [1, 2], [1, 2, 3]), ('2s', '25s')):
+                self.assertEqual(verdicts(replicas, time, **cluster), ('fail', 'inconclusive'),
+                                 (cluster, replicas, time))
 
     def test_a_damaged_replica_that_takes_over_from_another_leader(self):
         case = {'cluster': {'elr': False}, 'duration': '70s', 'clients': [load(10)],
@@ -39,6 +40,13 @@ class Doubts(unittest.TestCase):
                 'faults': [{'at': '13s', 'for': '10s', 'power loss': 'broker(1)'},
                            {'at': '8s', 'for': '3s', 'wipe': 'broker(2)'},
                            {'at': '12s', 'for': '3s', 'power loss': 'broker(3)'}]}
+        self.assertEqual(run(**case)['verdict'], 'fail')
+        self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
+
+    def test_a_power_loss_after_a_crash(self):
+        case = {'topics': [{'name': 't', 'assignment': [[1]]}], 'clients': [load(1)],
+                'faults': [{'at': '10s', 'for': '20s', 'crash': 'broker(1)'},
+                           {'at': '12s', 'for': '1s', 'power loss': 'broker(1)'}]}
         self.assertEqual(run(**case)['verdict'], 'fail')
         self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
 
