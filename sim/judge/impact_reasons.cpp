@@ -40,8 +40,9 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (tail &&
       (why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kRebalance))
     return false;
-  // The session began before the wait, so a shorter one cuts even a short wait.
-  if (why == Why::kRestartedReplica) return reason.lasted >= kStall;
+  // The session began before the wait. Something else may have ended a wait that is shorter still.
+  if (why == Why::kRestartedReplica)
+    return reason.lasted >= milliseconds(std::min(advice.value, advice.other));
   // Several short pauses mean that attempts failed, and more of them would have failed, too.
   if (why == Why::kReconnectBackoff && milliseconds(advice.value) <= kStall &&
       reason.lasted > kStall * 3 / 2)
