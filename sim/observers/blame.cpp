@@ -364,7 +364,7 @@ std::optional<Cause> Blame::awaits_restarted(const PartitionState& partition,
     const checkers::NodeState* node = scene_.state.server(id);
     return node != nullptr && !partition.in(partition.isr, id) &&
            node->registration_changed > node->started && !node->silent &&
-           !loses_session(*scene_.state.server_index(id));
+           !node->in_controlled_shutdown && !loses_session(*scene_.state.server_index(id));
   });
   if (missing < 1 || missing > std::ssize(waiting)) return std::nullopt;
   const NodeIndex last = waiting[static_cast<std::size_t>(missing - 1)];

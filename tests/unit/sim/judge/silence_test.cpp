@@ -72,7 +72,8 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
                    .faults = R"json({ "at": "100ms", "crash": "broker(1)" })json"});
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    CHECK(outcome.reasons.front().text() == nothing + "no replica may become leader");
+    CHECK(outcome.reasons.front().text() ==
+          nothing + "no replica may become leader: the replication factor is 1");
   }
   SECTION("a topic that nobody created") {
     silent_for(run_quiet({.clients = R"json({ "producer": { "topic": "late", "start": "5s",
