@@ -69,12 +69,13 @@ class KafkaConfigs(unittest.TestCase):
 
     def test_the_json_log_of_a_container(self):
         def logged(*parts):
-            return ''.join(json.dumps({'log': part, 'stream': 'stdout', 'time': '2024-05-01T10:00Z'})
-                           + '\n' for part in parts)
+            more = {'stream': 'stdout', 'time': '2024-05-01T10:00Z'}
+            return ''.join(json.dumps({'log': part, **more}) + '\n' for part in parts)
         lines = (CLEAN + OF_TOPIC).splitlines(keepends=True)
         long = ' ' * 16380 + lines[0]
         expected = self.imported(CLEAN + OF_TOPIC, servers=[ALL])
-        for parts in lines, [one.rstrip() for one in lines], [long[:16384], long[16384:], *lines[1:]]:
+        split = [long[:16384], long[16384:], *lines[1:]]
+        for parts in lines, [one.rstrip() for one in lines], split:
             servers = [logged(*ALL.splitlines(keepends=True))]
             self.assertEqual(self.imported(logged(*parts), servers=servers), expected)
 

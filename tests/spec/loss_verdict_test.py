@@ -288,7 +288,8 @@ class Remedies(Case):
         topic = {'config': {MIN_ISR: 1, UNCLEAN: True}}
         both = f'topic:t:{UNCLEAN}=false', f'topic:t:{MIN_ISR}=2'
         loss = self.needs(LAST_IN_SYNC, topic, *both)
-        self.assertEqual(loss['advice'], f'to prevent it: {UNCLEAN}=false together with {MIN_ISR}=2')
+        self.assertEqual(loss['advice'],
+                         f'to prevent it: {UNCLEAN}=false together with {MIN_ISR}=2')
         self.needs(LAST_IN_SYNC, topic, *both, 'elr=true', cluster={'elr': False})
         self.needs(LAST_IN_SYNC, {}, 'metadata=kraft', cluster={'metadata': 'zookeeper'})
 
@@ -321,7 +322,8 @@ class Remedies(Case):
     def test_a_remedy_fits_the_replicas_at_the_time_of_the_loss(self):
         def remedy(min_isr, replicas, *faults):
             moved = {'at': '70s', 'reassign': {'partition': 't-0', 'replicas': replicas}}
-            result = outcome([*faults, moved], {'assignment': [[1, 2]], 'config': {MIN_ISR: min_isr}})
+            topic = {'assignment': [[1, 2]], 'config': {MIN_ISR: min_isr}}
+            result = outcome([*faults, moved], topic)
             return result['explained_losses'][0]['remedy']
         both = {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}
         self.assertEqual(remedy(2, [1, 2, 3], both), [])
