@@ -96,7 +96,7 @@ struct Violation {
 };
 
 // What is known when a leader starts without committed records. Which setting would have kept them
-// also depends on later failures, so sim/judge/loss_remedies.hpp decides that from these facts.
+// also depends on later failures, so sim/outcome/loss_remedies.hpp decides that from these facts.
 struct LossFacts {
   std::string failure;  // "2 replicas lost data ..."; empty if only an unclean election explains it
   std::string limit;    // "replication factor 3 tolerates ...", if no setting raises that limit

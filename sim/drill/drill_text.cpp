@@ -9,7 +9,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "sim/drill/drill.hpp"
-#include "sim/judge/experiments.hpp"
+#include "sim/experiments/experiments.hpp"
 
 namespace logarium::drill {
 namespace {

@@ -12,10 +12,9 @@
 #include "engine/base/time_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
-#include "sim/judge/experiments.hpp"
+#include "sim/experiments/experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/judge/remarks.hpp"
-#include "sim/judge/sampled_losses.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/scenario/clients.hpp"
 
@@ -256,9 +255,12 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
   run::Evidence evidence;
   evidence.warm_up = warm_up;
   run::Outcome outcome = run::judge(run, evidence);
-  if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
-  for (const run::PossibleLoss& loss : run::possible_losses(run)) {
-    out.may_miss_loss = out.may_miss_loss || loss.reason.text() == out.reason;
+  if (outcome.verdict != run::Verdict::kPass) {
+    const run::Reason reason = run::reason_of(outcome);
+    out.reason = reason.text();
+    out.may_miss_loss = reason.of_possible_loss;
+  }
+  for (const run::PossibleLoss& loss : outcome.possible_losses) {
     if (!loss.acks_one) out.possible_losses[loss.topic] = loss.reason.text();
   }
   return outcome;

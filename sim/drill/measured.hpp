@@ -1,6 +1,6 @@
 #pragma once
 // Measured: what a drill keeps of one run. Waits are those of the report's client impact
-// (sim/judge/impact.hpp), in ms; one of a second or less counts as none.
+// (sim/impact/impact.hpp), in ms; one of a second or less counts as none.
 
 #include <array>
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 #include "sim/drill/layout.hpp"
 #include "sim/explore/seed_result.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::drill {
 

@@ -6,8 +6,8 @@
 
 #include "sim/explore/failure_causes.hpp"
 #include "sim/explore/signature.hpp"
-#include "sim/judge/finding_names.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/outcome/finding_names.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::explore {

@@ -8,7 +8,6 @@
 #include "engine/base/ensure.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/scenario/counts.hpp"
-#include "sim/scenario/sample.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -29,13 +28,13 @@ class Gathered {
     out_.story = variant.model.story;
     out_.settings = variant.settings;
     out_.sample = variant.model.sample;
-    out_.acks_one = std::ranges::any_of(variant.model.clients, scenario::has_acks_one);
   }
 
   void add(SeedResult one) {
     out_.pass += one.verdict == run::Verdict::kPass ? 1 : 0;
     out_.fail += one.verdict == run::Verdict::kFail ? 1 : 0;
     out_.inconclusive += one.verdict == run::Verdict::kInconclusive ? 1 : 0;
+    out_.may_miss_loss = out_.may_miss_loss || one.may_miss_loss;
     out_.as_expected += one.as_expected ? 1 : 0;
     for (const auto& [name, count] : one.counts) {
       std::vector<std::int64_t>& values = values_[name];

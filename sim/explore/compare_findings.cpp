@@ -417,14 +417,12 @@ std::vector<std::string> caveats(const Comparison& comparison) {
   std::vector<std::string> out;
   std::vector<std::size_t> variants;
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
-    const VariantResult& one = comparison.variants[i];
-    if (one.sample > 1 && one.acks_one && one.spread("leader changes").greatest > 0)
-      variants.push_back(i);
+    if (comparison.variants[i].may_miss_loss) variants.push_back(i);
   }
   if (!variants.empty()) {
     out.push_back(
-        fmt::format("With {}, the exact run may lose records that the sample does not show: with "
-                    "acks=1 a change of leader can lose the last few.",
+        fmt::format("With {}, the exact run may lose records that the sample does not show: a "
+                    "change of leader may have taken the last few.",
                     words_for(comparison, variants)));
   }
   variants = variants_with(comparison, "not recovered");

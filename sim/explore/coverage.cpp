@@ -6,7 +6,7 @@
 
 #include "engine/base/note_transaction.hpp"
 #include "sim/explore/protocol_states.hpp"
-#include "sim/judge/idle_faults.hpp"
+#include "sim/outcome/idle_faults.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::explore {

@@ -11,7 +11,7 @@
 #include "engine/base/printable.hpp"
 #include "sim/checkers/suite.hpp"
 #include "sim/explore/protocol_states.hpp"
-#include "sim/judge/idle_faults.hpp"
+#include "sim/outcome/idle_faults.hpp"
 
 namespace logarium::explore {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/playback/run_file_reader.hpp"
 #include "sim/scenario/library.hpp"
 

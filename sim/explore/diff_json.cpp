@@ -5,7 +5,7 @@
 #include "engine/protocol/enveloping.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "sim/explore/diff.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::explore {
 namespace {

@@ -13,7 +13,7 @@
 #include "engine/protocol/message_tools.hpp"
 #include "sim/explore/compare.hpp"
 #include "sim/explore/diff.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/model.hpp"
 

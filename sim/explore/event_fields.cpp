@@ -13,8 +13,8 @@
 #include "engine/protocol/api_key.hpp"
 #include "engine/protocol/enveloping.hpp"
 #include "engine/protocol/message_tools.hpp"
-#include "sim/judge/outcome.hpp"
 #include "sim/observers/note_word.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::explore {
 namespace {

@@ -138,6 +138,7 @@ std::string to_line(const SeedResult& result) {
                 {"expectation failed", result.expectation_failed},
                 {"counts", result.counts},
                 {"properties", properties_json(result.properties)}};
+  if (result.may_miss_loss) json["may miss loss"] = true;
   if (result.coverage) json["coverage"] = coverage_line(*result.coverage);
   return json.dump(-1, ' ', true, LineJson::error_handler_t::replace) + "\n";
 }
@@ -165,6 +166,7 @@ std::optional<SeedResult> from_line(std::string_view line) {
   }
   if (json.contains("expectation failed"))
     reader.take("expectation failed", result.expectation_failed);
+  if (json.contains("may miss loss")) reader.take("may miss loss", result.may_miss_loss);
   reader.take("counts", result.counts);
   reader.take("properties", result.properties);
   reader.take("coverage", result.coverage);

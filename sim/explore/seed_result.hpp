@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/explore/coverage.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/scenario/model.hpp"
 
 namespace logarium::explore {
@@ -48,6 +48,7 @@ struct SeedResult {
   // ENSURE or a crash; else Reason::what without particulars. Empty when nothing is wrong.
   std::string failure;
   bool not_read_back = false, expectation_failed = false;  // as in the Outcome
+  bool may_miss_loss = false;                              // it is sampled, and has possible losses
   std::map<std::string, std::int64_t> counts;
   std::map<std::string, checkers::Tally> properties;  // by id
   std::optional<Coverage> coverage;                   // if it was wanted

@@ -123,6 +123,7 @@ void name_failure(const run::Outcome& outcome, SeedResult& result) {
   const run::Reason reason = reason_of(outcome);
   result.reason = reason.text();
   result.not_read_back = outcome.not_read_back;
+  result.may_miss_loss = !outcome.possible_losses.empty();
   if (outcome.violations.empty()) {
     result.failure = without_particulars(reason.what, outcome);
     result.signature = without_particulars(reason.problem(), outcome);

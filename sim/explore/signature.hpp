@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "sim/explore/seed_result.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::explore {
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "sim/judge/evidence.hpp"
-#include "sim/judge/outcome.hpp"
-#include "sim/judge/values_read.hpp"
+#include "sim/impact/evidence.hpp"
+#include "sim/outcome/outcome.hpp"
+#include "sim/outcome/values_read.hpp"
 #include "sim/scenario/counts.hpp"
 
 namespace logarium::run {

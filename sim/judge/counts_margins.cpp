@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/impact/wait_sums.hpp"
 #include "sim/judge/counts.hpp"
-#include "sim/judge/wait_sums.hpp"
 
 namespace logarium::run {
 

@@ -13,19 +13,18 @@
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/judge/counts.hpp"
-#include "sim/judge/fault_experiments.hpp"
-#include "sim/judge/finding_names.hpp"
-#include "sim/judge/happenings.hpp"
-#include "sim/judge/idle_faults.hpp"
-#include "sim/judge/loss_remedies.hpp"
 #include "sim/judge/more_time.hpp"
-#include "sim/judge/refusals.hpp"
 #include "sim/judge/remarks.hpp"
 #include "sim/judge/sampled.hpp"
 #include "sim/judge/sampled_losses.hpp"
 #include "sim/judge/silence.hpp"
 #include "sim/judge/uncounted.hpp"
 #include "sim/judge/unobserved.hpp"
+#include "sim/outcome/finding_names.hpp"
+#include "sim/outcome/happenings.hpp"
+#include "sim/outcome/idle_faults.hpp"
+#include "sim/outcome/loss_remedies.hpp"
+#include "sim/outcome/refusals.hpp"
 #include "sim/scenario/check.hpp"
 
 namespace logarium::run {
@@ -328,7 +327,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   const Excess much = too_much(outcome, run, counter);
   const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
   if (!lost && outcome.expected == to_string(Verdict::kPass)) {
-    for (const PossibleLoss& loss : possible_losses(run)) little.push_back(loss.reason);
+    for (const PossibleLoss& loss : outcome.possible_losses) little.push_back(loss.reason);
   }
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
   const std::vector<Reason> unjudged = not_judged(outcome);
@@ -406,6 +405,7 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
     return !evidence.covers(topic_name(outcome, loss.partition.topic));
   });
   add_remedies(outcome, run);
+  outcome.possible_losses = possible_losses(run);
   // The checkers of clients know the simulated ones alone, which real ones may have disturbed.
   const auto is_void = [](const checkers::Violation& one) {
     return !checkers::is_of_servers(one.property);

@@ -2,8 +2,8 @@
 // From a run that is over to its outcome: counts, the raw verdict, and how it compares with what
 // the scenario expects.
 
-#include "sim/judge/evidence.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/impact/evidence.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {

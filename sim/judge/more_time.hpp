@@ -1,7 +1,7 @@
 #pragma once
 // Why a run has not converged, and whether more time would have helped.
 
-#include "sim/judge/reason.hpp"
+#include "sim/outcome/reason.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {

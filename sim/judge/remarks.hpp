@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "sim/judge/evidence.hpp"
-#include "sim/judge/outcome.hpp"
+#include "sim/impact/evidence.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {

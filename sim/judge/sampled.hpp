@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/scenario/model.hpp"
 
 namespace logarium::run {

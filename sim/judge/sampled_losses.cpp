@@ -68,7 +68,7 @@ std::vector<PossibleLoss> possible_losses(const Run& run) {
         "{}-{} {}, and the sample may miss a loss; run with --sample 1", topic,
         partition.ref.partition.value(),
         election.empty() ? "changed its leader under a producer with acks=1" : election);
-    found[topic] = {topic, {text}, election.empty()};
+    found[topic] = {topic, {.what = text, .of_possible_loss = true}, election.empty()};
   }
   std::vector<PossibleLoss> out;
   for (auto& [topic, loss] : found) out.push_back(std::move(loss));

@@ -10,7 +10,7 @@
 #include "engine/base/note_values.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/judge/producer_settings.hpp"
-#include "sim/judge/values_read.hpp"
+#include "sim/outcome/values_read.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/consumer_application.hpp"

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "sim/judge/impact.hpp"
-#include "sim/judge/reason.hpp"
+#include "sim/impact/impact.hpp"
+#include "sim/outcome/reason.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {

@@ -1,7 +1,7 @@
 #pragma once
 // Records that no count has, although a limit may mean them (Evidence::uncounted).
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 
 namespace logarium::run {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What a run on foreign servers (sim/kafka) cannot know. It is named, and is never a 0 or a pass.
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::kafka {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
 #include "sim/kafka/cluster.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::kafka {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
 #include "sim/lab/lab.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::lab {
 

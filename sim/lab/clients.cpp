@@ -6,7 +6,7 @@
 #include "engine/protocol/messages/api_versions.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/relay.hpp"
 #include "sim/scenario/build.hpp"
 #include "sim/world/subjects.hpp"

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "engine/base/printable.hpp"
-#include "sim/judge/idle_faults.hpp"
-#include "sim/judge/refusals.hpp"
 #include "sim/lab/misses.hpp"
+#include "sim/outcome/idle_faults.hpp"
+#include "sim/outcome/refusals.hpp"
 #include "sim/scenario/faults/clock.hpp"
 #include "sim/scenario/faults/network.hpp"
 

@@ -13,7 +13,7 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/scenario/servers.hpp"
 #include "sim/scenario/zookeeper.hpp"
 

@@ -14,7 +14,7 @@
 
 #include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/clients.hpp"
 
 namespace logarium::protocol {

@@ -9,8 +9,8 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/definition.hpp"
 #include "engine/protocol/api_table.hpp"
-#include "sim/judge/idle_faults.hpp"
-#include "sim/judge/refusals.hpp"
+#include "sim/outcome/idle_faults.hpp"
+#include "sim/outcome/refusals.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
 

@@ -2,7 +2,7 @@
 // Property K3 for real clients: the records that were acknowledged at an offset and those that were
 // fetched from it are the same. O(n log n) in the batches; only those that differ are decoded.
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {

@@ -2,7 +2,7 @@
 // The partitions that real consumers with assign() leave unread or uncommitted. That may be on
 // purpose, so no count has them: they get a note, and a limit that names their topic is in doubt.
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::lab {

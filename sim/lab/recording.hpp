@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
 #include "sim/lab/clients.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/replay/input_recorder.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/chunk.hpp"

@@ -2,8 +2,8 @@
 // The judge compares the totals of each key of a real pipeline. If input keys repeat, a repeated
 // output can hide a missing one.
 
-#include "sim/judge/outputs.hpp"
 #include "sim/lab/ledger.hpp"
+#include "sim/outcome/outputs.hpp"
 
 namespace logarium::lab {
 

@@ -5,9 +5,9 @@
 #include <functional>
 #include <string>
 
-#include "sim/judge/outcome.hpp"
 #include "sim/lab/lab.hpp"
 #include "sim/lab/requests.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::lab {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/crash_loops.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_timestamps.hpp"

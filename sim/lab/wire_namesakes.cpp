@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/printable.hpp"
-#include "sim/judge/impact.hpp"
+#include "sim/impact/impact.hpp"
 
 namespace logarium::lab {
 namespace {

@@ -8,7 +8,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/touched.hpp"
-#include "sim/judge/impact.hpp"
+#include "sim/impact/impact.hpp"
 #include "sim/lab/clients.hpp"
 #include "sim/lab/standing.hpp"
 #include "sim/observers/read_back.hpp"

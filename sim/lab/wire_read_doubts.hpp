@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/wire_timestamps.hpp"
 #include "sim/lab/wire_unread.hpp"
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/wire_subscriptions.hpp"
 #include "sim/run/run.hpp"
 

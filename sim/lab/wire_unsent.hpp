@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/judge/evidence.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_timestamps.hpp"
 

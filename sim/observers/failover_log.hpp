@@ -1,6 +1,6 @@
 #pragma once
 // FailoverLog: what the controller has committed about brokers and ISRs, in order. It grows with
-// failures, not with records. sim/judge/failover_replay.hpp replays it under other settings.
+// failures, not with records. sim/outcome/failover_replay.hpp replays it under other settings.
 
 #include <cstdint>
 #include <map>

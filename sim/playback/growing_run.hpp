@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/playback/run_gatherer.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/run/run.hpp"

@@ -7,7 +7,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/printable.hpp"
-#include "sim/judge/happenings.hpp"
+#include "sim/outcome/happenings.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
 

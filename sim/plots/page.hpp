@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::plots {
 

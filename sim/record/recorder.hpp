@@ -12,7 +12,7 @@
 #include <deque>
 #include <optional>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/run_file.hpp"
 #include "sim/trace/view.hpp"

@@ -9,9 +9,9 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
-#include "sim/judge/experiments.hpp"
-#include "sim/judge/fault_experiments.hpp"
-#include "sim/judge/loss_remedies.hpp"
+#include "sim/experiments/experiments.hpp"
+#include "sim/experiments/fault_experiments.hpp"
+#include "sim/outcome/loss_remedies.hpp"
 #include "sim/report/sections.hpp"
 #include "sim/scenario/counts.hpp"
 

@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/base/digest.hpp"
-#include "sim/judge/loss_remedies.hpp"
 #include "sim/judge/sampled.hpp"
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/loss_remedies.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/report/report.hpp"
 
 namespace logarium::run {

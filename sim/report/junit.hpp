@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::run {
 

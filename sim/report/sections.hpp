@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 namespace logarium::run {
 

@@ -7,7 +7,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/report/report.hpp"
 #include "sim/report/sections.hpp"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "sim/sites/failovers.hpp"
 
 namespace logarium::sites {

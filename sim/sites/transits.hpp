@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/sites/copies.hpp"
 
 namespace logarium::sites {

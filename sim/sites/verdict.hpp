@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "sim/judge/evidence.hpp"
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/impact/evidence.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/sites/copies.hpp"
 #include "sim/sites/sites_run.hpp"
 

@@ -3,7 +3,7 @@
 #include <deque>
 #include <utility>
 
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/playback/growing_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/sites/verdict.hpp"

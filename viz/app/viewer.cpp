@@ -6,7 +6,7 @@
 #include <cmath>
 #include <utility>
 
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/scenario/sites/layout.hpp"
 #include "viz/app/reduce.hpp"
 #include "viz/app/resolve.hpp"

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "engine/base/time_text.hpp"
-#include "sim/judge/sites_outcome.hpp"
+#include "sim/outcome/sites_outcome.hpp"
 #include "sim/scenario/sites/layout.hpp"
 #include "viz/model/topics.hpp"
 

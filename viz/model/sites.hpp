@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 #include "viz/model/cluster.hpp"
 #include "viz/model/run_index.hpp"
 

@@ -1,6 +1,6 @@
 // The client impact of an outage: for how long nothing could be written or read, and why.
 
-#include "sim/judge/impact.hpp"
+#include "sim/impact/impact.hpp"
 
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>

@@ -1,4 +1,4 @@
-#include "sim/judge/outcome.hpp"
+#include "sim/outcome/outcome.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

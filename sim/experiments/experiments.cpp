@@ -1,0 +1,419 @@
+#include "sim/experiments/experiments.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "engine/group/coordinator.hpp"
+#include "sim/impact/wait_lists.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/outcome/loss_remedies.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/scenario/config_names.hpp"
+#include "sim/scenario/faults/config.hpp"
+#include "sim/scenario/sample_resolution.hpp"
+#include "sim/scenario/settings.hpp"
+
+namespace logarium::run {
+namespace {
+
+// The wait in which a setting had its greatest part.
+struct Claim {
+  const WaitList* list = nullptr;
+  const Impact::Wait* wait = nullptr;
+  const Impact::Reason* reason = nullptr;
+};
+
+std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
+                                      std::int64_t value) {
+  constexpr std::array<std::string_view, 4> kScopes = {"broker:", "topic:", "client:", ""};
+  std::vector<std::string> out = {fmt::format("{}{}={}",
+                                              kScopes[static_cast<std::size_t>(advice.scope)],
+                                              advice.setting, value_text(advice, value))};
+  if (!advice.bound.empty() &&
+      value < scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
+                                      std::string(advice.bound)))
+    out.push_back(fmt::format("broker:{}={}", advice.bound, value));
+  if (!advice.partner.empty()) out.push_back(fmt::format("broker:{}={}", advice.partner, value));
+  return out;
+}
+
+// A change of configs would bring the blamed value back.
+scenario::Model with_changed_faults(scenario::Model model, const checkers::SettingChange& setting) {
+  for (scenario::Fault& fault : model.faults) {
+    auto* change = fault.action.as<scenario::faults::ConfigChange>();
+    if (change == nullptr) continue;
+    const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
+                          std::erase(change->deleted, setting.name) > 0;
+    if (!inherits && !change->config.contains(setting.name)) continue;
+    fault.optional = true;  // the new value may leave it nothing to change
+    scenario::ConfigValue& value = change->config[setting.name];
+    if (!value.text.empty() && value.text != setting.from) continue;
+    value = {};
+    value.text = setting.to;
+  }
+  return model;
+}
+
+// A wait names a node or a group. One that names nobody is of all producers of its topic.
+bool waits(const scenario::Model& resolved, std::size_t index, const Impact::Wait& wait) {
+  const scenario::Client& client = resolved.clients.at(index);
+  if (wait.who.empty()) return client.topic == wait.topic;
+  return client.group == wait.who ||
+         std::ranges::any_of(scenario::client_nodes(resolved), [&](const auto& node) {
+           return node.client == index && node.name == wait.who;
+         });
+}
+
+// What an experiment does to the clients' values, their own or the defaults.
+struct Changes {
+  bool blamed = false;     // one had the value that the report names
+  bool wrong_way = false;  // one went further already
+};
+Changes changes_in(const scenario::Model& resolved, const scenario::Model& changed,
+                   const Advice& advice, std::int64_t value) {
+  using scenario::ConfigKind;
+  const std::string name(advice.setting);
+  Changes out;
+  const auto add = [&](const auto& before, const auto& after, ConfigKind kind) {
+    if (!after.contains(name) || after.at(name).text != value_text(advice, value)) return;
+    std::int64_t own = scenario::config_number(before, kind, name);
+    // Without its maximum the backoff is constant.
+    if (name == "reconnect.backoff.max.ms" && !before.contains(name))
+      own = scenario::config_number(before, "reconnect.backoff.ms", own);
+    out.blamed = out.blamed || own == advice.value;
+    out.wrong_way = out.wrong_way || (own != value && (own < value) == (value < advice.value));
+  };
+  for (std::size_t i = 0; i < changed.clients.size(); ++i) {
+    const scenario::Client &before = resolved.clients.at(i), &after = changed.clients[i];
+    const bool produces = before.kind == scenario::ClientKind::kProducer;
+    add(before.config, after.config, produces ? ConfigKind::kProducer : ConfigKind::kConsumer);
+    add(before.producer_config, after.producer_config, ConfigKind::kProducer);
+  }
+  return out;
+}
+
+// Empty unless a topic's value goes further already, which a setting for all topics would undo.
+std::vector<std::string> for_some_topics(const scenario::Model& model,
+                                         const scenario::Model& resolved, const Claim& claim,
+                                         std::int64_t value) {
+  const std::string name(claim.reason->cause.advice.setting);
+  std::int64_t shared =
+      scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+  if (name == "max.message.bytes")
+    shared = scenario::config_number(resolved.cluster.config, "message.max.bytes", shared);
+  std::vector<std::string> out;
+  const bool lowers = value < claim.reason->cause.advice.value;
+  bool undoes = false;
+  for (const scenario::Topic& topic : resolved.topics) {
+    if (std::ranges::count(model.topics, topic.name, &scenario::Topic::name) == 0) continue;
+    const std::int64_t own = scenario::config_number(topic.config, name, shared);
+    if (own == value) continue;
+    const bool further = (own < value) == lowers;
+    undoes = undoes || further;
+    if (!further) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
+  }
+  return undoes ? out : std::vector<std::string>{};
+}
+
+// A topic or client keeps its value if that goes further, a client also if its config forbids the
+// new one. A setting applies to both halves of a copier.
+Result<scenario::Model> changed_model(const scenario::Model& model, const scenario::Model& resolved,
+                                      const Claim& claim, std::int64_t value,
+                                      Experiment& experiment) {
+  const Advice& advice = claim.reason->cause.advice;
+  const auto apply = [&](const std::vector<std::string>& settings) {
+    const checkers::SettingChange change{{}, experiment.setting, experiment.from, experiment.to};
+    return scenario::with_settings(with_changed_faults(model, change), settings,
+                                   scenario::SameValue::kFine);
+  };
+  if (advice.scope == Advice::Scope::kTopic) {
+    if (auto some = for_some_topics(model, resolved, claim, value); !some.empty()) {
+      some.insert(some.end(), experiment.settings.begin() + 1, experiment.settings.end());
+      experiment.settings = std::move(some);
+    }
+  }
+  // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
+  if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas" &&
+      std::ranges::count(model.topics, group::kOffsetsTopic, &scenario::Topic::name) > 0)
+    experiment.settings.front() =
+        fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value);
+  Result<scenario::Model> everywhere = apply(experiment.settings);
+  if (advice.scope != Advice::Scope::kClient ||
+      (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
+    return everywhere;
+  std::vector<std::string> each, one = experiment.settings;
+  std::string kept;
+  bool changes_blamed = false;
+  const std::vector<std::string> addresses = scenario::client_addresses(model);
+  for (std::size_t i = 0; i < addresses.size(); ++i) {
+    const scenario::Client& client = model.clients[i];
+    const std::string& name = addresses[i];
+    one.front() = fmt::format("client:{}:{}={}", name, experiment.setting, experiment.to);
+    const Result<scenario::Model> alone = apply(one);
+    if (!alone) {
+      // A KIP-848 member beside classic ones has no timers of its own.
+      const auto protocol = client.config.find("group.protocol");
+      const bool newer = protocol != client.config.end() && protocol->second.text == "consumer";
+      if (!everywhere && !newer && waits(resolved, i, *claim.wait)) return everywhere;
+      continue;
+    }
+    const Changes changes = changes_in(resolved, alone.value(), advice, value);
+    if (changes.wrong_way && changes.blamed && waits(resolved, i, *claim.wait)) kept = name;
+    if (changes.wrong_way) continue;
+    changes_blamed = changes_blamed || changes.blamed;
+    each.push_back(one.front());
+  }
+  if (!everywhere && each.empty()) return everywhere;
+  if (!kept.empty() || (everywhere && !changes_blamed)) {
+    return Error{fmt::format("that would also {} the value of another consumer or producer {}",
+                             value < advice.value ? "raise" : "lower",
+                             kept.empty() ? "of the same name" : "named " + kept)};
+  }
+  each.insert(each.end(), one.begin() + 1, one.end());
+  experiment.settings = each;
+  return apply(each);
+}
+
+// A wait also gets shorter when nothing is left to wait for.
+void add_side_effects(const Outcome& before, const Outcome& after, Experiment& out) {
+  out.harmful = after.verdict != before.verdict &&
+                (before.verdict == Verdict::kPass || after.verdict == Verdict::kFail);
+  if (out.harmful) {
+    out.side_effects.push_back(
+        fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
+  }
+  const auto is_new_excess = [&before](const Reason& one) {
+    return !one.exceeded.empty() &&
+           std::ranges::count(before.reasons, one.exceeded, &Reason::exceeded) == 0;
+  };
+  if (const auto excess = std::ranges::find_if(after.reasons, is_new_excess);
+      !out.harmful && after.verdict != Verdict::kFail && after.expectation_failed &&
+      excess != after.reasons.end()) {
+    out.harmful = true;
+    out.side_effects.push_back(excess->what);
+  }
+  const auto compare = [&](const char* name, std::int64_t noise) {
+    if (!before.counts.contains(name) || !after.counts.contains(name)) return;
+    const std::int64_t from = before.counts.at(name), to = after.counts.at(name);
+    if (to > from + from / 2 + noise)
+      out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
+  };
+  for (const char* name :
+       {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
+    compare(name, 0);
+  compare("delivered twice", 10);
+  for (const char* name : {"seconds without acks", "seconds without reads",
+                           "seconds without commits", "seconds without offset commits"})
+    compare(name, 5);
+}
+
+Duration longest_stretch(const Impact::Wait& wait) {
+  return wait.longest().to - wait.longest().from;
+}
+
+// For how long `other` had the causes of `like`.
+Duration time_like(const Impact::Wait& other, const Impact::Wait& like) {
+  Duration out;
+  for (const Impact::Reason& reason : other.reasons) {
+    const auto is_alike = [&](const Impact::Reason& one) {
+      return one.cause.why == reason.cause.why;
+    };
+    if (std::ranges::any_of(like.reasons, is_alike)) out = out + reason.lasted;
+  }
+  return out;
+}
+
+// Any change may send records without a key to other partitions, and the wait goes with them. This
+// is the longest time that a wait in the topic has the claim's causes, of those in which it
+// changed.
+Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impact& before,
+                    const Impact& after) {
+  const Impact::Wait& wait = *claim.wait;
+  const auto has_no_keys = [&wait](const scenario::Client& one) {
+    return one.kind == scenario::ClientKind::kProducer && one.topic == wait.topic && !one.keys;
+  };
+  Duration out;
+  if (claim.list->shown != nullptr || std::ranges::none_of(model.clients, has_no_keys)) return out;
+  std::map<std::int32_t, Duration> earlier;
+  for (const Impact::Wait& one : before.*claim.list->waits) {
+    if (one.topic == wait.topic && one.who == wait.who)
+      earlier[one.partition] = time_like(one, wait);
+  }
+  for (const Impact::Wait& one : after.*claim.list->waits) {
+    if (one.topic != wait.topic || one.who != wait.who) continue;
+    const Duration time = time_like(one, wait);
+    if (std::abs((time - earlier[one.partition]).ns) > history::kStall.ns)
+      out = std::max(out, time);
+  }
+  return out;
+}
+
+// Empty when it was stopped.
+std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
+                                 const RunOptions& options, const Finisher& finish) {
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, before.seed)), options);
+  if (finish && !finish(run)) return std::nullopt;
+  run.to_end();
+  Evidence evidence;
+  evidence.warm_up = before.impact.warm_up;
+  return judge(run, evidence);
+}
+
+// Empty when it was stopped.
+std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
+                                     const RunOptions& options, const Finisher& finish,
+                                     const Claim& claim, std::int64_t value) {
+  const Impact::Wait& wait = *claim.wait;
+  const Advice& advice = claim.reason->cause.advice;
+  Experiment out;
+  out.setting = advice.setting;
+  out.from = value_text(advice, advice.value);
+  out.to = value_text(advice, value);
+  const scenario::Model resolved = scenario::resolve(model, before.seed).model;
+  out.settings = settings_for(resolved, advice, value);
+  out.subject = claim.list->subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition));
+  out.before = wait.total;
+  const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
+  if (!changed) {
+    out.problem = changed.error().message;
+    return out;
+  }
+  const std::optional<Outcome> again = run_again(changed.value(), before, options, finish);
+  if (!again) return std::nullopt;
+  const Outcome& after = *again;
+  add_side_effects(before, after, out);
+  Duration longest;
+  for (const Impact::Wait& same : after.impact.*claim.list->waits) {
+    if (same.topic != wait.topic || same.partition != wait.partition || same.who != wait.who)
+      continue;
+    out.after = same.total;
+    longest = longest_stretch(same);
+  }
+  if (const Duration moved = moved_wait(resolved, claim, before.impact, after.impact);
+      out.after < out.before && moved > out.after + history::kStall) {
+    out.subject = claim.list->subject(wait.who, wait.topic);
+    out.after = moved;
+    longest = longest_stretch(wait);
+  }
+  if (claim.list->waits == &Impact::longest_write) {
+    const std::vector<Impact::Wait>& any = after.impact.longest_write;
+    out.after = any.empty() ? after.impact.writes.max : any.front().total;
+  }
+  if (claim.list->waits == &Impact::longest_replication)
+    out.after = milliseconds(after.counts.at("longest unreplicated"));
+  if (claim.list->waits == &Impact::longest_read) out.after = after.impact.longest_unread;
+  // Any change moves some random choices, and with them a backoff or two.
+  const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
+  out.effect = out.after - out.before > noise || out.before - out.after > noise;
+  // Shorter waits that follow each other more often add up to the same.
+  if (!out.effect && wait.stretches.size() > 1 && longest * 2 <= longest_stretch(wait)) {
+    out.effect = out.of_longest = true;
+    out.before = longest_stretch(wait);
+    out.after = longest;
+  }
+  if (!out.harmful)
+    out.problem =
+        scenario::too_coarse_for(model, wait.topic, out.before - out.after, wait.partition);
+  out.effect = out.effect && out.problem.empty();
+  return out;
+}
+
+}  // namespace
+
+std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& outcome,
+                                   const RunOptions& options, const Finisher& finish) {
+  std::map<std::string_view, Claim> claims;
+  for (const WaitList& list : kWaitLists) {
+    for (const Impact::Wait& wait : outcome.impact.*list.waits) {
+      if (!list.reports(outcome.impact, wait)) continue;
+      for (const Impact::Reason& reason : wait.reasons) {
+        if (reason.cause.advice.setting.empty()) continue;
+        Claim& claim = claims[reason.cause.advice.setting];
+        // A stall shows the effect better than one slow record does, unless it is far shorter.
+        if (claim.reason == nullptr ||
+            reason.lasted > claim.reason->lasted * (list.shown == nullptr ? 1 : 3))
+          claim = {&list, &wait, &reason};
+      }
+    }
+  }
+  std::vector<Experiment> out;
+  for (const auto& [setting, claim] : claims) {
+    const Advice& advice = claim.reason->cause.advice;
+    auto other = experiment(model, outcome, options, finish, claim, advice.other);
+    if (!other) break;
+    out.push_back(*std::move(other));
+    // A timeout that cannot be made short enough may still make the wait longer.
+    if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value ||
+        advice.scope == Advice::Scope::kGroup)
+      continue;
+    auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
+    if (!longer) break;
+    if (longer->effect) out.push_back(*std::move(longer));
+  }
+  return out;
+}
+
+std::optional<LossExperiment> try_remedies(const scenario::Model& model, const Outcome& outcome,
+                                           const RunOptions& options, const Finisher& finish) {
+  LossExperiment out;
+  for (const checkers::ExplainedLoss& loss : outcome.explained) {
+    for (const checkers::SettingChange& change : loss.remedy) {
+      const auto same = std::ranges::find_if(out.changes, [&change](const auto& one) {
+        return one.scope == change.scope && one.name == change.name;
+      });
+      if (same == out.changes.end()) {
+        out.changes.push_back(change);
+      } else {
+        same->to = std::max(same->to, change.to);  // only min.insync.replicas has several values
+      }
+    }
+  }
+  if (out.changes.empty()) return std::nullopt;
+  out.acknowledged = outcome.counts.at("lost") > 0;
+  const char* count = out.acknowledged ? "lost" : "explained losses";
+  out.before = out.after = outcome.counts.at(count);
+  scenario::Model base = model;
+  for (const auto& change : out.changes) base = with_changed_faults(std::move(base), change);
+  const Result<scenario::Model> changed =
+      scenario::with_settings(base, set_options(out.changes), scenario::SameValue::kFine);
+  if (!changed) {
+    out.problem = changed.error().message;
+    return out;
+  }
+  const std::optional<Outcome> after = run_again(changed.value(), outcome, options, finish);
+  if (!after) return std::nullopt;
+  out.after = after->counts.at(count);
+  Experiment costs;
+  add_side_effects(outcome, *after, costs);
+  out.side_effects = std::move(costs.side_effects);
+  if (after->unavailable.size() > outcome.unavailable.size()) {
+    out.side_effects.push_back("no replica may lead " +
+                               partition_name(*after, after->unavailable.back().partition));
+  }
+  return out;
+}
+
+std::string tried_text(const std::string& setting, const std::string& value) {
+  return setting + (value == std::to_string(INT64_MAX) ? " turned off" : "=" + value);
+}
+
+std::string bound_text(const std::vector<std::string>& settings) {
+  constexpr std::string_view kScope = "broker:";
+  if (settings.size() < 2 || !settings.back().starts_with(kScope)) return {};
+  return fmt::format("    needs {} on the brokers\n", settings.back().substr(kScope.size()));
+}
+
+std::string_view risk_of(std::string_view setting) {
+  const bool risky = setting == "min.insync.replicas" || setting == "flush.messages" ||
+                     setting == "transaction.state.log.min.isr" ||
+                     setting == "unclean.leader.election.enable";
+  return risky ? "a further failure can then lose acknowledged records" : "";
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,148 @@
+#include "sim/experiments/fault_experiments.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "sim/impact/wait_lists.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/outcome/idle_faults.hpp"
+
+namespace logarium::run {
+namespace {
+
+// The faults keep their places, from which their random streams derive. So the run stays the same
+// until the first of those that are left out.
+scenario::PlanRef without(scenario::Plan plan, std::optional<std::size_t> origin) {
+  for (scenario::Fault& fault : plan.model.faults) {
+    if (origin && fault.origin != origin) continue;
+    fault.at = scenario::Number::of(plan.chaos);
+    fault.after.clear();
+    fault.when.reset();
+  }
+  return std::make_shared<const scenario::Plan>(std::move(plan));
+}
+
+// By subject.
+std::map<std::string, Duration> totals(const WaitList& list, const Impact& impact,
+                                       const Impact& first) {
+  std::map<std::string, Duration> out;
+  for (const Impact::Wait& wait : impact.*list.waits) {
+    if (!list.reports(list.shown == nullptr ? impact : first, wait)) continue;
+    Duration& total = out[list.subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition))];
+    total = total + wait.total;
+  }
+  return out;
+}
+
+void compare_waits(const Impact& before, const Impact& after, FaultExperiment& out) {
+  for (const WaitList& list : kWaitLists) {
+    std::map<std::string, Duration> from = totals(list, before, before);
+    std::map<std::string, Duration> to = totals(list, after, before);
+    for (const auto& [subject, total] : to) from.try_emplace(subject);
+    std::vector<FaultExperiment::Wait> shorter, longer;
+    for (const auto& [subject, total] : from) {
+      const FaultExperiment::Wait wait{subject, total, to[subject]};
+      const bool only_one = std::min(wait.before, wait.after) == Duration{};
+      if (wait.change() > (only_one ? history::kStall * 3 / 2 : kWaitNoise))
+        (wait.after < wait.before ? shorter : longer).push_back(wait);
+    }
+    for (auto* alike : {&shorter, &longer}) {
+      std::ranges::stable_sort(*alike, std::greater{}, &FaultExperiment::Wait::change);
+      if (!alike->empty()) out.waits.push_back(std::move(*alike));
+    }
+  }
+}
+
+// Counts of what became of records, and those that have a limit.
+void compare_counts(const scenario::Model& model, const Outcome& before, const Outcome& after,
+                    FaultExperiment& out) {
+  const std::set<std::string> of_records = {"lost",         "failed",          "skipped",
+                                            "undelivered",  "never processed", "inputs lost",
+                                            "stored twice", "delivered twice", "inputs doubled",
+                                            "reordered",    "acked",           "consumed"};
+  for (const auto& [name, from] : before.counts) {
+    if (!after.counts.contains(name)) continue;
+    const std::int64_t to = after.counts.at(name);
+    const auto limit = model.expect.at_most.find(name);
+    const bool crosses =
+        limit != model.expect.at_most.end() && (from > limit->second) != (to > limit->second);
+    if (crosses || (of_records.contains(name) && std::max(from, to) * 2 > std::min(from, to) * 3))
+      out.counts.push_back({name, from, to});
+  }
+}
+
+std::set<std::string_view> violated_in(const Outcome& outcome) {
+  std::set<std::string_view> out;
+  for (const checkers::Violation& one : outcome.violations) out.insert(one.property.id);
+  for (const checkers::PropertyResult& one : outcome.properties) {
+    if (one.violated) out.insert(one.id);
+  }
+  return out;
+}
+
+// Expectations often name the fault or its effects, so a run without it would not meet them.
+Verdict verdict_without_limits(const Outcome& outcome) {
+  const auto is_of_limit = [](const Reason& one) { return one.of_limit || !one.exceeded.empty(); };
+  return outcome.verdict == Verdict::kInconclusive &&
+                 std::ranges::all_of(outcome.reasons, is_of_limit)
+             ? Verdict::kPass
+             : outcome.verdict;
+}
+
+bool hits_alike(const AppliedFault& a, const AppliedFault& b) {
+  return std::ranges::equal(a.firings, b.firings, [](const auto& one, const auto& other) {
+    return one.nodes == other.nodes && one.at - other.at <= kWaitNoise &&
+           other.at - one.at <= kWaitNoise;
+  });
+}
+
+// Triggers and targets follow the cluster's state, so other faults may change with this one.
+void compare_faults(const Outcome& before, const Outcome& after, FaultExperiment& out) {
+  for (const auto& [origin, fault] : before.applied_faults) {
+    if (!out.origin || origin == out.origin) continue;
+    if (!after.applied_faults.contains(origin)) {
+      out.faults_gone.push_back(fault.name);
+    } else if (!hits_alike(fault, after.applied_faults.at(origin))) {
+      out.faults_changed.push_back(fault.name);
+    }
+  }
+  for (const auto& [origin, fault] : after.applied_faults) {
+    if (!before.applied_faults.contains(origin)) out.faults_new.push_back(fault.name);
+  }
+}
+
+}  // namespace
+
+std::vector<FaultExperiment> try_without_faults(const scenario::Plan& plan, const Outcome& outcome,
+                                                const RunOptions& options, const Finisher& finish) {
+  std::vector<FaultExperiment> out;
+  for (const auto& [origin, fault] : outcome.applied_faults) out.push_back({origin, fault.name});
+  // A fault that found its target down may be applied in the place of the other.
+  const auto is_another = [&out](const scenario::Fault& one) {
+    return one.origin != out.front().origin;
+  };
+  if (!out.empty() && std::ranges::any_of(plan.model.faults, is_another))
+    out.push_back({std::nullopt, "any fault"});
+  for (auto one = out.begin(); one != out.end(); ++one) {
+    Run run(without(plan, one->origin), options);
+    if (!finish(run)) return {out.begin(), one};
+    const Outcome after = judge(run);
+    const std::set<std::string_view> from = violated_in(outcome), to = violated_in(after);
+    std::ranges::set_difference(from, to, std::back_inserter(one->violations_gone));
+    std::ranges::set_difference(to, from, std::back_inserter(one->violations_new));
+    one->verdict_before = verdict_without_limits(outcome);
+    one->verdict = verdict_without_limits(after);
+    compare_counts(plan.model, outcome, after, *one);
+    compare_waits(outcome.impact, after.impact, *one);
+    compare_faults(outcome, after, *one);
+  }
+  return out;
+}
+
+}  // namespace logarium::run
