@@ -57,11 +57,16 @@ bool same_wishes(const std::vector<MemberProtocol>& before,
     const auto told = protocol::decode_subscription(metadata);
     return told ? std::optional(told.value().topics) : std::nullopt;
   };
-  return std::equal(before.begin(), before.end(), request.protocols.begin(),
-                    request.protocols.end(), [&](const auto& known, const auto& asked) {
-                      const auto wanted = topics(known.metadata);
-                      return known.name == asked.name && wanted && wanted == topics(asked.metadata);
-                    });
+  const auto is_alike = [&](const auto& known, const auto& asked) {
+    const auto wanted = topics(known.metadata);
+    return known.name == asked.name && wanted && wanted == topics(asked.metadata);
+  };
+  // A coordinator that has loaded the group knows only the assignor that was chosen.
+  if (before.size() == 1) {
+    return std::ranges::any_of(request.protocols,
+                               [&](const auto& one) { return is_alike(before.front(), one); });
+  }
+  return std::ranges::equal(before, request.protocols, is_alike);
 }
 
 // REQUIRES: same_wishes().
@@ -74,7 +79,11 @@ bool gave_up_partitions(const MemberProtocol& before, const protocol::JoinGroupR
     }
     return out;
   };
-  return !std::ranges::includes(owned(request.protocols.front().metadata), owned(before.metadata));
+  const auto same = [&before](const auto& one) {
+    return one.name == before.name && protocol::decode_subscription(one.metadata).ok();
+  };
+  return !std::ranges::includes(owned(std::ranges::find_if(request.protocols, same)->metadata),
+                                owned(before.metadata));
 }
 
 // Why a member joins again. Its generation and what it owns are part of its subscription.

@@ -252,7 +252,7 @@ Result<> put_lab_on_kafka(lab::LabOptions& options, const KafkaChoice& choice) {
   const Result<> possible =
       make_possible(kafka::impossible_in(*options.plan, installation), options.plan->model.name,
                     "on " + installation.name(), kafka.value());
-  kafka.value().for_lab = true;
+  kafka.value().real_clients = true;
   if (possible) options.servers = kafka::kafka_servers(kafka.value());
   return possible;
 }

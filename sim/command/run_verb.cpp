@@ -17,6 +17,7 @@
 #include "sim/command/output.hpp"
 #include "sim/command/page_file.hpp"
 #include "sim/command/run_progress.hpp"
+#include "sim/experiments/count_experiments.hpp"
 #include "sim/experiments/experiments.hpp"
 #include "sim/experiments/fault_experiments.hpp"
 #include "sim/judge/judge.hpp"
@@ -172,6 +173,7 @@ bool run_again_as_asked(Job& job, run::Outcome& outcome) {
   if (verb.explain) {
     const auto finish = [&job](run::Run& run) { return job.progress.finish(run, "--explain"); };
     outcome.loss_experiment = run::try_remedies(job.model, outcome, job.options, finish);
+    outcome.record_experiments = run::try_record_advice(job.model, outcome, job.options, finish);
     outcome.experiments = run::try_advice(job.model, outcome, job.options, finish);
   }
   if (verb.explain_faults) {

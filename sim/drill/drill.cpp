@@ -15,6 +15,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/experiments/experiments.hpp"
 #include "sim/explore/pool.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/sample_resolution.hpp"
@@ -186,8 +187,8 @@ Duration length_to_show_gain(const scenario::Model& model, std::int64_t lost_bro
                               value(model.cluster.config, "zookeeper.session.timeout.ms"));
   bool in_turn = lost_brokers > 1;
   for (const scenario::Client& client : model.clients) {
-    in_turn = in_turn || (client.kind != scenario::ClientKind::kProducer &&
-                          client.kind != scenario::ClientKind::kConsumer);
+    in_turn = in_turn || client.kind == scenario::ClientKind::kCopier ||
+              scenario::is_transactional(client);
     timeout = std::max({timeout, value(client.config, "request.timeout.ms"),
                         value(client.producer_config, "request.timeout.ms")});
   }
@@ -196,6 +197,14 @@ Duration length_to_show_gain(const scenario::Model& model, std::int64_t lost_bro
 
 bool is_shorter(const Failure& failure, Duration length) {
   return failure.lasts.ns > 0 && failure.lasts < length;
+}
+
+// Whether the wait has become shorter by about as much as the timer. No longer failure adds to
+// that.
+bool has_full_effect(const Trial& trial) {
+  if (!trial.setting.ends_with(".ms")) return false;
+  const std::int64_t change = std::stoll(trial.from) - std::stoll(trial.to);
+  return change > 0 && (trial.before_ms - trial.after_ms) * 10 >= change * 9;
 }
 
 // Repeats the tests of fixes that showed no gain in a shorter failure.
@@ -242,7 +251,8 @@ void test_advice(const Drill& drill, const DrillOptions& options, Findings& find
     const DrillJob& job = jobs[number];
     for (const Trial& trial : measured.trials) {
       const bool no_gain = !trial.helps && !trial.harmful && trial.problem.empty();
-      const bool in_doubt = no_gain && is_shorter(drill.failures[job.failure], length);
+      const bool in_doubt =
+          no_gain && !has_full_effect(trial) && is_shorter(drill.failures[job.failure], length);
       findings.settings.push_back(
           {job.failure, trial, owners_of(trial, findings), in_doubt ? length : Duration{}});
     }

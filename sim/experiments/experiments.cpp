@@ -6,16 +6,13 @@
 #include <array>
 #include <cstdlib>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "engine/group/coordinator.hpp"
 #include "sim/impact/wait_lists.hpp"
-#include "sim/judge/judge.hpp"
-#include "sim/outcome/loss_remedies.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
-#include "sim/scenario/faults/config.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/settings.hpp"
 
@@ -41,23 +38,6 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
     out.push_back(fmt::format("broker:{}={}", advice.bound, value));
   if (!advice.partner.empty()) out.push_back(fmt::format("broker:{}={}", advice.partner, value));
   return out;
-}
-
-// A change of configs would bring the blamed value back.
-scenario::Model with_changed_faults(scenario::Model model, const checkers::SettingChange& setting) {
-  for (scenario::Fault& fault : model.faults) {
-    auto* change = fault.action.as<scenario::faults::ConfigChange>();
-    if (change == nullptr) continue;
-    const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
-                          std::erase(change->deleted, setting.name) > 0;
-    if (!inherits && !change->config.contains(setting.name)) continue;
-    fault.optional = true;  // the new value may leave it nothing to change
-    scenario::ConfigValue& value = change->config[setting.name];
-    if (!value.text.empty() && value.text != setting.from) continue;
-    value = {};
-    value.text = setting.to;
-  }
-  return model;
 }
 
 // A wait names a node or a group. One that names nobody is of all producers of its topic.
@@ -180,39 +160,6 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
   return apply(each);
 }
 
-// A wait also gets shorter when nothing is left to wait for.
-void add_side_effects(const Outcome& before, const Outcome& after, Experiment& out) {
-  out.harmful = after.verdict != before.verdict &&
-                (before.verdict == Verdict::kPass || after.verdict == Verdict::kFail);
-  if (out.harmful) {
-    out.side_effects.push_back(
-        fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
-  }
-  const auto is_new_excess = [&before](const Reason& one) {
-    return !one.exceeded.empty() &&
-           std::ranges::count(before.reasons, one.exceeded, &Reason::exceeded) == 0;
-  };
-  if (const auto excess = std::ranges::find_if(after.reasons, is_new_excess);
-      !out.harmful && after.verdict != Verdict::kFail && after.expectation_failed &&
-      excess != after.reasons.end()) {
-    out.harmful = true;
-    out.side_effects.push_back(excess->what);
-  }
-  const auto compare = [&](const char* name, std::int64_t noise) {
-    if (!before.counts.contains(name) || !after.counts.contains(name)) return;
-    const std::int64_t from = before.counts.at(name), to = after.counts.at(name);
-    if (to > from + from / 2 + noise)
-      out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
-  };
-  for (const char* name :
-       {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
-    compare(name, 0);
-  compare("delivered twice", 10);
-  for (const char* name : {"seconds without acks", "seconds without reads",
-                           "seconds without commits", "seconds without offset commits"})
-    compare(name, 5);
-}
-
 Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
@@ -254,32 +201,14 @@ Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impa
   return out;
 }
 
-// Empty when it was stopped.
-std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
-                                 const RunOptions& options, const Finisher& finish) {
-  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, before.seed)), options);
-  if (finish && !finish(run)) return std::nullopt;
-  run.to_end();
-  Evidence evidence;
-  evidence.warm_up = before.impact.warm_up;
-  return judge(run, evidence);
-}
-
-// Empty when it was stopped.
-std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
-                                     const RunOptions& options, const Finisher& finish,
-                                     const Claim& claim, std::int64_t value) {
+// Completes `out` by a run of the changed model. Empty when that was stopped.
+std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& model,
+                                       const Result<scenario::Model>& changed,
+                                       const Outcome& before, const RunOptions& options,
+                                       const Finisher& finish, const Claim& claim) {
   const Impact::Wait& wait = *claim.wait;
-  const Advice& advice = claim.reason->cause.advice;
-  Experiment out;
-  out.setting = advice.setting;
-  out.from = value_text(advice, advice.value);
-  out.to = value_text(advice, value);
-  const scenario::Model resolved = scenario::resolve(model, before.seed).model;
-  out.settings = settings_for(resolved, advice, value);
   out.subject = claim.list->subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition));
   out.before = wait.total;
-  const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
   if (!changed) {
     out.problem = changed.error().message;
     return out;
@@ -295,7 +224,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     out.after = same.total;
     longest = longest_stretch(same);
   }
-  if (const Duration moved = moved_wait(resolved, claim, before.impact, after.impact);
+  if (const Duration moved = moved_wait(model, claim, before.impact, after.impact);
       out.after < out.before && moved > out.after + history::kStall) {
     out.subject = claim.list->subject(wait.who, wait.topic);
     out.after = moved;
@@ -324,25 +253,92 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   return out;
 }
 
+std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
+                                     const RunOptions& options, const Finisher& finish,
+                                     const Claim& claim, std::int64_t value) {
+  const Advice& advice = claim.reason->cause.advice;
+  Experiment out;
+  out.setting = advice.setting;
+  out.from = value_text(advice, advice.value);
+  out.to = value_text(advice, value);
+  const scenario::Model resolved = scenario::resolve(model, before.seed).model;
+  out.settings = settings_for(resolved, advice, value);
+  const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
+  return measure_wait(std::move(out), model, changed, before, options, finish, claim);
+}
+
+constexpr std::string_view kThrottleRate = "*.replication.throttled.rate";
+
+// The quota or throttle behind a cause; empty if there is none.
+std::string_view limit_behind(const Cause& cause) {
+  if (cause.why == Why::kThrottled) return cause.detail;
+  const bool throttled =
+      cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kReplicationThrottle;
+  return throttled ? kThrottleRate : "";
+}
+
+// Null if the fault does not set it.
+scenario::Number* limit_in(scenario::Fault& fault, std::string_view name) {
+  if (auto* throttle = fault.action.as<scenario::faults::ThrottleReplication>())
+    return name == kThrottleRate ? &throttle->limit : nullptr;
+  auto* quota = fault.action.as<scenario::faults::SetQuota>();
+  if (quota == nullptr) return nullptr;
+  for (const auto& [key, value] : {std::pair{"producer_byte_rate", &quota->producer_byte_rate},
+                                   std::pair{"consumer_byte_rate", &quota->consumer_byte_rate},
+                                   std::pair{"request_percentage", &quota->request_percentage}}) {
+    if (name == key && *value) return &**value;
+  }
+  return nullptr;
+}
+
+// Faults set these limits, and each now sets ten times as much. Empty if none sets this one.
+std::optional<Experiment> raise_limit(scenario::Model& model, std::string_view name) {
+  constexpr std::int64_t kFactor = 10;
+  std::int64_t least = 0;
+  for (scenario::Fault& fault : model.faults) {
+    scenario::Number* limit = limit_in(fault, name);
+    if (limit == nullptr || limit->greatest() == 0) continue;
+    if (least == 0 || limit->greatest() < least) least = limit->greatest();
+    *limit = scenario::Number::constant(kFactor * limit->greatest());
+  }
+  if (least == 0) return std::nullopt;
+  Experiment out;
+  out.setting = name;
+  out.from = std::to_string(least);
+  out.to = std::to_string(kFactor * least);
+  return out;
+}
+
 }  // namespace
 
 std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& outcome,
                                    const RunOptions& options, const Finisher& finish) {
-  std::map<std::string_view, Claim> claims;
+  std::map<std::string_view, Claim> claims, limits;
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
       if (!list.reports(outcome.impact, wait)) continue;
       for (const Impact::Reason& reason : wait.reasons) {
-        if (reason.cause.advice.setting.empty()) continue;
-        Claim& claim = claims[reason.cause.advice.setting];
         // A stall shows the effect better than one slow record does, unless it is far shorter.
-        if (claim.reason == nullptr ||
-            reason.lasted > claim.reason->lasted * (list.shown == nullptr ? 1 : 3))
-          claim = {&list, &wait, &reason};
+        const auto offer = [&](Claim& claim) {
+          if (claim.reason == nullptr ||
+              reason.lasted > claim.reason->lasted * (list.shown == nullptr ? 1 : 3))
+            claim = {&list, &wait, &reason};
+        };
+        if (!reason.cause.advice.setting.empty()) offer(claims[reason.cause.advice.setting]);
+        if (!limit_behind(reason.cause).empty() && reason.lasted > history::kStall)
+          offer(limits[limit_behind(reason.cause)]);
       }
     }
   }
   std::vector<Experiment> out;
+  for (const auto& [name, claim] : limits) {
+    scenario::Model changed = model;
+    std::optional<Experiment> raised = raise_limit(changed, name);
+    if (!raised) continue;
+    raised = measure_wait(*raised, model, changed, outcome, options, finish, claim);
+    if (!raised) return out;
+    out.push_back(*std::move(raised));
+  }
   for (const auto& [setting, claim] : claims) {
     const Advice& advice = claim.reason->cause.advice;
     auto other = experiment(model, outcome, options, finish, claim, advice.other);
@@ -355,46 +351,6 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
     if (!longer) break;
     if (longer->effect) out.push_back(*std::move(longer));
-  }
-  return out;
-}
-
-std::optional<LossExperiment> try_remedies(const scenario::Model& model, const Outcome& outcome,
-                                           const RunOptions& options, const Finisher& finish) {
-  LossExperiment out;
-  for (const checkers::ExplainedLoss& loss : outcome.explained) {
-    for (const checkers::SettingChange& change : loss.remedy) {
-      const auto same = std::ranges::find_if(out.changes, [&change](const auto& one) {
-        return one.scope == change.scope && one.name == change.name;
-      });
-      if (same == out.changes.end()) {
-        out.changes.push_back(change);
-      } else {
-        same->to = std::max(same->to, change.to);  // only min.insync.replicas has several values
-      }
-    }
-  }
-  if (out.changes.empty()) return std::nullopt;
-  out.acknowledged = outcome.counts.at("lost") > 0;
-  const char* count = out.acknowledged ? "lost" : "explained losses";
-  out.before = out.after = outcome.counts.at(count);
-  scenario::Model base = model;
-  for (const auto& change : out.changes) base = with_changed_faults(std::move(base), change);
-  const Result<scenario::Model> changed =
-      scenario::with_settings(base, set_options(out.changes), scenario::SameValue::kFine);
-  if (!changed) {
-    out.problem = changed.error().message;
-    return out;
-  }
-  const std::optional<Outcome> after = run_again(changed.value(), outcome, options, finish);
-  if (!after) return std::nullopt;
-  out.after = after->counts.at(count);
-  Experiment costs;
-  add_side_effects(outcome, *after, costs);
-  out.side_effects = std::move(costs.side_effects);
-  if (after->unavailable.size() > outcome.unavailable.size()) {
-    out.side_effects.push_back("no replica may lead " +
-                               partition_name(*after, after->unavailable.back().partition));
   }
   return out;
 }

@@ -1,33 +1,21 @@
 #pragma once
 // Experiments: `run --explain`. Each setting that a report names as the cause of a wait is changed,
-// the scenario runs again with the same seed, and the same wait is measured. The settings that it
-// names for lost records are changed together.
+// the scenario runs again with the same seed, and the same wait is measured.
 
 #include <cstdint>
-#include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "sim/outcome/outcome.hpp"
-#include "sim/run/run.hpp"
+#include "sim/experiments/rerun.hpp"
 
 namespace logarium::run {
-
-// Steps a run to its end. False: it was stopped before.
-using Finisher = std::function<bool(Run&)>;
 
 // One or two runs for each setting, until one is stopped. REQUIRES: `outcome` is that of this model
 // and seed.
 [[nodiscard]] std::vector<Experiment> try_advice(const scenario::Model& model,
                                                  const Outcome& outcome, const RunOptions& options,
                                                  const Finisher& finish = nullptr);
-// One run. Empty if no loss has a remedy, or the run was stopped. REQUIRES: the same.
-[[nodiscard]] std::optional<LossExperiment> try_remedies(const scenario::Model& model,
-                                                         const Outcome& outcome,
-                                                         const RunOptions& options,
-                                                         const Finisher& finish);
 
 // "linger.ms=5", for people.
 [[nodiscard]] std::string tried_text(const std::string& setting, const std::string& value);

@@ -49,7 +49,11 @@ class Matcher {
 
   void own(std::size_t entry, const Write& write) {
     // A second acknowledgement of the same record.
-    if (owners_[entry] != nullptr) acked -= write.records;
+    if (owners_[entry] != nullptr) {
+      acked -= write.records;
+    } else if (!counts(entry) && write.outcome == Outcome::kAcked) {
+      out_.writers[write.writer].aborted += write.records;
+    }
     owners_[entry] = &write;
     if (partition_.deleted && write.outcome == Outcome::kAcked) {
       out_.writers[write.writer].deleted += write.records;

@@ -329,6 +329,7 @@ class ImpactFinder {
 
   void add_writes(PartitionRef ref, const history::Partition& partition) {
     std::vector<std::pair<Period, Party>> outages;
+    bool any_gave_up = false;
     const auto no_outage = [this](const Phase& phase) { return is_no_outage(phase); };
     for (const auto& [writer, waiter] : partition.waiters) {
       const std::vector<Period> periods = history::without_overlaps(waiter.gaps(now_));
@@ -349,10 +350,14 @@ class ImpactFinder {
           outages.emplace_back(part, party);
         }
       }
+      wait.gave_up = waiter.failing() && waiter.last_success() < periods.back().to;
+      any_gave_up = any_gave_up || wait.gave_up;
       keep(std::move(wait), out_.unacknowledged);
     }
     Impact::Wait all = wait_in(ref, "", 0);
     add_overlapping(all, std::move(outages), PartyKind::kWriter);
+    all.gave_up =
+        any_gave_up && !all.stretches.empty() && partition.acked < all.stretches.back().to;
     keep(std::move(all), out_.unwritable);
   }
 

@@ -52,6 +52,7 @@ struct Impact {
     Duration total;
     Duration alone;  // of a producer: while others were acknowledged, apart from linger.ms
     std::vector<Reason> reasons;  // the longest first; never empty
+    bool gave_up = false;         // of writes: the last records failed, and no later one succeeded
 
     [[nodiscard]] const std::string& why() const { return reasons.front().why; }
     [[nodiscard]] std::string_view setting() const { return reasons.front().cause.advice.setting; }

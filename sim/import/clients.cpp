@@ -45,15 +45,20 @@ void settle_sizes(Facts& facts) {
 
 void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scenario::Client>& out) {
   constexpr std::int64_t kKeyMax = 999'999;
-  facts.notes.add(Notes::Kind::kAssumed,
-                  "each topic has one producer without transactions, whose keys spread the records "
-                  "evenly over the partitions");
+  facts.notes.add(
+      Notes::Kind::kAssumed,
+      fmt::format("each topic has one producer {}, whose keys spread the records evenly "
+                  "over the partitions",
+                  facts.transactional ? "that commits a transaction every 100 ms"
+                                      : "without transactions"));
   if (!facts.producer_config) {
     facts.notes.add(Notes::Kind::kAssumed,
                     "producers have the Java client's default configs, such as acks=all");
   }
+  Properties base;
+  if (facts.transactional) base["transactional.id"] = "any";
   const Properties config =
-      compatible_configs(scenario::ConfigKind::kProducer, {},
+      compatible_configs(scenario::ConfigKind::kProducer, base,
                          facts.producer_config.value_or(Properties{}), facts.notes);
   settle_sizes(facts);
   for (const auto& [name, topic] : facts.topics) {
@@ -64,6 +69,7 @@ void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scena
     client.value_size = Number::constant(*topic.record_bytes);
     client.keys = Number{Number::Shape::kUniform, 0, kKeyMax, 0, {}};
     client.config = config_map(config);
+    if (facts.transactional) client.transaction_duration = Number::of(milliseconds(100));
   }
 }
 

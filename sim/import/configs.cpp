@@ -106,11 +106,10 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
     const std::string& value = lower == "true" || lower == "false" ? lower : text;
     if (is_about_security(name)) {
       notes.add(kLeftOut, "all security configs; the scenario has no authentication or encryption");
-    } else if ((name == "transactional.id" && !value.empty() && value != "null") ||
-               (name == "processing.guarantee" && lower.starts_with("exactly_once"))) {
+    } else if (name == "processing.guarantee" && lower.starts_with("exactly_once")) {
       notes.add(kLeftOut,
                 "transactions, so waits for their coordinator do not show; to see them, add a "
-                "client \"transfers\" or \"copier\"");
+                "client \"copier\"");
     } else if (is_simulated(kind, name)) {
       if (name == "auto.offset.reset" && lower == "none") {
         notes.add(kLeftOut, "auto.offset.reset=none, since simulated groups start without offsets");

@@ -101,6 +101,7 @@ struct Facts {
   bool knows_groups = false;  // a source has listed them, even if there are none
   std::map<std::string, GroupFacts> groups;
   std::optional<Properties> producer_config;
+  bool transactional = false;                   // the producers
   std::map<std::string, GroupFacts> consumers;  // by group.id; "" for all groups
   bool librdkafka = false;                      // some clients use it
   std::set<std::string> unread;  // what the cluster refused to tell: "configs of topics"

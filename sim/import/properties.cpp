@@ -274,6 +274,9 @@ bool add_clients(const Entries& entries, const std::string& file, Facts& facts) 
   auto [producer, consumer] = in_java_names(entries, file, facts);
   if (producer) {
     if (!facts.producer_config) facts.producer_config.emplace();
+    // A client's log prints "null" for a config that is not set.
+    const std::string id = take_value(producer->given, "transactional.id");
+    if (!id.empty() && id != "null") facts.transactional = true;
     add_client(ConfigKind::kProducer, *producer, *facts.producer_config, facts.notes);
     facts.notes.add(Notes::Kind::kMapped, "all producers get the configs of", file);
   }

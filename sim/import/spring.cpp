@@ -18,6 +18,7 @@ constexpr std::pair<std::string_view, std::string_view> kSpringNames[] = {
     {"producer.buffer-memory", "buffer.memory"},
     {"producer.compression-type", "compression.type"},
     {"producer.retries", "retries"},
+    {"producer.transaction-id-prefix", "transactional.id"},
     {"consumer.auto-commit-interval", "auto.commit.interval.ms"},
     {"consumer.auto-offset-reset", "auto.offset.reset"},
     {"consumer.enable-auto-commit", "enable.auto.commit"},

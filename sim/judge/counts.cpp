@@ -138,6 +138,7 @@ void Counter::add_writes(const Filter& filter, Counts& out) const {
     for (const auto& [error, records] : one.sent.errors) out["failed"] += records;
     out["lost"] += one.stored.lost;
     out["acked in deleted topics"] += one.stored.deleted;
+    out["aborted records"] += one.stored.aborted;
     out["stored twice"] += one.stored.stored_twice;
     out["possibly stored twice"] += one.stored.possibly_stored_twice;
     out["reordered"] += one.stored.reordered;

@@ -13,6 +13,7 @@
 #include "sim/checkers/names.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/judge/producer_settings.hpp"
+#include "sim/judge/record_advice.hpp"
 #include "sim/judge/sampled.hpp"
 #include "sim/observers/corrupt_batch.hpp"
 #include "sim/outcome/finding_names.hpp"
@@ -198,51 +199,6 @@ void add_early_deletions(Outcome& outcome, const Run& run, const Evidence& evide
   }
 }
 
-void add_retention_limits(Outcome& outcome, const Run& run, const Evidence& evidence) {
-  std::map<std::string, std::set<std::string>> settings;  // by topic
-  for (const auto& [ref, all] : run.retention().deletions) {
-    const auto partition = run.history().partitions().find(ref);
-    if (partition == run.history().partitions().end()) continue;
-    for (const auto& [reader, reading] : partition->second.readings) {
-      for (const auto& [from, to, why] : reading.jumps) {
-        for (const RetentionClues::Deletions& one : all) {
-          if (why == history::Skip::kOutOfRange && one.first_end <= to && one.last_end > from)
-            settings[partition->second.topic].insert(fmt::format("{}={}", one.setting, one.value));
-        }
-      }
-    }
-  }
-  for (const auto& [topic, limits] : settings) {
-    const auto has_skips = [&name = topic](const Records::Consumer& one) {
-      return one.account.topic == name &&
-             one.account.skipped_by[static_cast<std::size_t>(history::Skip::kOutOfRange)] > 0;
-    };
-    if (evidence.covers(topic) && std::ranges::any_of(outcome.records.consumers, has_skips))
-      outcome.remarks.push_back(
-          fmt::format("retention deleted records of {} before a consumer had read them ({})", topic,
-                      fmt::join(limits, ", ")));
-  }
-}
-
-void add_rereads(Outcome& outcome, const Run& run) {
-  std::set<std::string> notes;
-  for (const auto& [where, why] : run.clients().rereads()) {
-    const auto& [reader, ref] = where;
-    const history::Deliveries::Repeats& repeats =
-        run.history().reading(reader, ref)->deliveries.repeats();
-    if (repeats.after_change + repeats.without_change == 0) continue;
-    notes.insert(fmt::format(
-        "records of {} were delivered twice to group {}: its committed offsets {}, so "
-        "auto.offset.reset moved it back",
-        topic_name(outcome, ref.topic), printable(run.history().readers()[reader].group),
-        why == history::Skip::kOffsetsExpired ? "had expired (offsets.retention.minutes)"
-        : why == history::Skip::kOffsetsDeleted
-            ? "had been deleted"
-            : "had been lost with records of __consumer_offsets"));
-  }
-  outcome.remarks.insert(outcome.remarks.end(), notes.begin(), notes.end());
-}
-
 void add_expired_producers(Outcome& outcome) {
   std::set<std::string> topics;
   for (const checkers::ExcuseUse& use : outcome.excuses) {
@@ -279,8 +235,16 @@ void add_narrow_limits(Outcome& outcome, const scenario::Expect& expect) {
     outcome.remarks.emplace_back(
         "each output of a copier is a record of its own; only a limit on \"inputs doubled\" finds "
         "an input with several outputs");
-  if (!outcome.impact.unreplicated.empty() && !limits("seconds without replication") &&
-      (limits("seconds without reads") || limits("partition-seconds without reads")))
+  if (!limits("seconds without reads") && !limits("partition-seconds without reads")) return;
+  const Impact& impact = outcome.impact;
+  const Duration stall = impact.unreadable.empty() ? Duration{} : impact.unreadable.front().total;
+  if (!impact.has_slow_read() && impact.longest_unread > stall * 2 + history::kStall * 5 &&
+      !limits("longest unread"))
+    outcome.remarks.push_back(fmt::format(
+        "a record was unread for {} s; a limit on seconds without reads leaves out the time in "
+        "which no consumer ran, and one on \"longest unread\" does not",
+        in_seconds(impact.longest_unread, 1)));
+  if (!impact.unreplicated.empty() && !limits("seconds without replication"))
     outcome.remarks.emplace_back(
         "a limit on seconds without reads leaves out records above the high watermark; a limit on "
         "\"seconds without replication\" finds those");
@@ -421,15 +385,8 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_follower_window(outcome, run);
   add_full_disk(outcome, run);
   add_early_deletions(outcome, run, evidence);
-  add_retention_limits(outcome, run, evidence);
-  add_rereads(outcome, run);
+  add_record_advice(outcome, run, evidence);
   add_expired_producers(outcome);
-  if (const std::int64_t missed = run.suite().findings().missed_deletions(); missed > 0) {
-    outcome.remarks.push_back(
-        fmt::format("missed deletions: {}; consumers keep the values of keys whose tombstones "
-                    "compaction removed before they were read (delete.retention.ms)",
-                    missed));
-  }
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {
     if (one.by_totals)

@@ -223,21 +223,25 @@ Reason no_acknowledgement(const Run& run, const Impact& impact, const Group& gro
           joined(why_unheard(run, impact, group, sent))};
 }
 
-// Transfers of which none ended as it was meant to; empty when one did.
-Reason no_transfer(const Run& run, const Group& group) {
+// Transfers or transactions of which none ended as it was meant to; empty when one did.
+Reason no_transaction(const Run& run, const Group& group) {
   ErrorCode error = ErrorCode::kNone;
   for (const NodeIndex node : group.nodes) {
     const workload::TransactionHistory& made =
         *run.world().application(node)->transaction_history();
     for (const workload::TransactionOp& op : made.ended()) {
       const bool known = op.learned != note::TransactionOutcome::kUnknown;
-      if (op.amount > 0 && known && op.error == ErrorCode::kNone) return {};
+      if ((op.amount > 0 || !made.accounts()) && known && op.error == ErrorCode::kNone) return {};
     }
     if (error == ErrorCode::kNone) error = made.last_error();
   }
-  return {names_of(run, group) + " finished no transfer",
-          error == ErrorCode::kNone ? never_sent(run, group)
-                                    : error_words(static_cast<std::int16_t>(error), nullptr)};
+  const bool transfers = group.client->kind == ClientKind::kTransfers;
+  if (!transfers && error == ErrorCode::kNone)
+    return {names_of(run, group) + " ended no transaction"};
+  return {
+      names_of(run, group) + (transfers ? " finished no transfer" : " committed no transaction"),
+      error == ErrorCode::kNone ? never_sent(run, group)
+                                : error_words(static_cast<std::int16_t>(error), nullptr)};
 }
 
 // ---- who was to read ----------------------------------------------------------------------------
@@ -335,11 +339,14 @@ Silence silence_of(const Run& run, const Impact& impact) {
     bool any_heard = false;
     for (const Group& group : groups_of(run, ClientKind::kProducer)) {
       const Sent sent = sent_by(run, group);
-      any_heard = any_heard || sent.heard;
-      if (!sent.heard) silent.push_back(no_acknowledgement(run, impact, group, sent));
+      Reason reason = !sent.heard ? no_acknowledgement(run, impact, group, sent)
+                      : scenario::is_transactional(*group.client) ? no_transaction(run, group)
+                                                                  : Reason{};
+      any_heard = any_heard || reason.what.empty();
+      if (!reason.what.empty()) silent.push_back(std::move(reason));
     }
     for (const Group& group : groups_of(run, ClientKind::kTransfers)) {
-      Reason reason = no_transfer(run, group);
+      Reason reason = no_transaction(run, group);
       any_heard = any_heard || reason.what.empty();
       if (!reason.what.empty()) silent.push_back(std::move(reason));
     }

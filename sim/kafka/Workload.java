@@ -6,10 +6,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.*;
@@ -91,32 +94,97 @@ public class Workload implements Runnable {
   }
 
   private void produce() {
-    Random random = new Random(number("seed"));
-    Map<Short, Long> errors = new ConcurrentHashMap<>();
-    Callback count = (metadata, error) -> {
-      if (error != null) errors.merge(Errors.forException(error).code(), 1L, Long::sum);
-    };
-    long sent = 0;
-    try (Producer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
-      double next = number("start") + number("first");
-      for (; next < number("stop") && sent < number("records") && !stopping; sent++) {
-        sleepUntil(begin + (long) next);
-        byte[] key = number("keys") == 0
-            ? null : ("key-" + random.nextInt((int) number("keys"))).getBytes();
-        byte[] value = new byte[(int) number("bytes")];
-        for (int i = 0; i < value.length; i++) value[i] = (byte) ('a' + i % 23);
-        long uid = number("application") << 48 | sent;
-        long randomEnd = Math.min(value.length, 8 + number("random") + uid % 8);
-        ByteBuffer words = ByteBuffer.wrap(value).putLong(uid);
-        while (words.position() + 8 <= randomEnd) words.putLong(mix(mix(uid) + words.position()));
-        producer.send(new ProducerRecord<>(work.getProperty("topic"), key, value), count);
-        next += number("interval") * (number("poisson") == 0 ? 1 : -Math.log(1 - random.nextDouble()));
+    Sender sender = new Sender();
+    if (work.containsKey("transaction")) {
+      while (sender.hasLoad()) sender.sendInTransactions();
+    } else {
+      try (Producer<byte[], byte[]> producer = newProducer()) {
+        while (sender.hasRecords()) sender.send(producer);
       }
     }
-    StringBuilder line = new StringBuilder("sent " + work.get("name") + " " + sent);
-    errors.forEach((code, records) -> line.append(" " + code + " " + records));
+    StringBuilder line = new StringBuilder("sent " + work.get("name") + " " + sender.sent);
+    sender.errors.forEach((code, records) -> line.append(" " + code + " " + records));
     System.out.println(line);
+  }
+
+  private Producer<byte[], byte[]> newProducer() {
+    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  private class Sender {
+    final Random random = new Random(number("seed"));
+    final Map<Short, Long> errors = new ConcurrentHashMap<>();
+    long sent;
+    double next = number("start") + number("first");
+    volatile boolean failed; // a record of the open transaction
+
+    boolean hasRecords() {
+      return next < number("stop") && sent < number("records") && !stopping;
+    }
+
+    boolean hasLoad() {
+      return hasRecords() && System.nanoTime() - begin < number("stop");
+    }
+
+    void send(Producer<byte[], byte[]> producer) {
+      sleepUntil(begin + (long) next);
+      byte[] key = number("keys") == 0
+          ? null : ("key-" + random.nextInt((int) number("keys"))).getBytes();
+      byte[] value = new byte[(int) number("bytes")];
+      for (int i = 0; i < value.length; i++) value[i] = (byte) ('a' + i % 23);
+      long uid = number("application") << 48 | sent;
+      long randomEnd = Math.min(value.length, 8 + number("random") + uid % 8);
+      ByteBuffer words = ByteBuffer.wrap(value).putLong(uid);
+      while (words.position() + 8 <= randomEnd) words.putLong(mix(mix(uid) + words.position()));
+      // A record that joins a failed transaction may get its callback twice.
+      AtomicBoolean ended = new AtomicBoolean();
+      producer.send(new ProducerRecord<>(work.getProperty("topic"), key, value), (at, error) -> {
+        if (error == null || ended.getAndSet(true)) return;
+        errors.merge(Errors.forException(error).code(), 1L, Long::sum);
+        failed = true;
+      });
+      sent++;
+      next += number("interval") * (number("poisson") == 0 ? 1 : -Math.log(1 - random.nextDouble()));
+    }
+
+    // With one producer, until the load ends or that producer is of no more use.
+    void sendInTransactions() {
+      long pause = 0;
+      Producer<byte[], byte[]> producer = newProducer();
+      try {
+        producer.initTransactions();
+        while (hasLoad()) transact(producer);
+      } catch (KafkaException | IllegalStateException failure) {
+        System.err.println("transaction failed: " + failure);
+        boolean fenced = failure instanceof ProducerFencedException
+            || failure instanceof InvalidProducerEpochException;
+        pause = fenced ? number("restart") : 1_000_000_000L;
+      }
+      producer.close(Duration.ZERO);
+      sleepUntil(Math.min(System.nanoTime() + pause, begin + number("stop")));
+    }
+
+    void transact(Producer<byte[], byte[]> producer) {
+      sleepUntil(begin + (long) next);
+      producer.beginTransaction();
+      failed = false;
+      long end = Math.min(System.nanoTime() + number("transaction"), begin + number("stop"));
+      try {
+        do send(producer);
+        while (hasRecords() && begin + (long) next <= end && !failed);
+        if (!failed) sleepUntil(end);
+        producer.flush();
+        if (random.nextInt(1_000_000) >= number("aborts")) {
+          producer.commitTransaction();
+          return;
+        }
+      } catch (ProducerFencedException fatal) {
+        throw fatal;
+      } catch (KafkaException abortable) {
+        System.err.println("aborting: " + abortable);
+      }
+      producer.abortTransaction();
+    }
   }
 
   // mix64 of engine/base/hash.hpp.

@@ -56,7 +56,7 @@ class Cluster final : public lab::Servers, private world::Observer {
   [[nodiscard]] std::shared_ptr<const world::ForeignServers> description() const override {
     world::ForeignServers servers = describe_servers(options_.installation);
     for (const char* end : {"committed", "aborted", "fenced", "unknown"}) {
-      if (options_.for_lab) servers.unobserved.push_back(fmt::format("{} transactions", end));
+      if (options_.real_clients) servers.unobserved.push_back(fmt::format("{} transactions", end));
     }
     return std::make_shared<const world::ForeignServers>(std::move(servers));
   }

@@ -14,9 +14,9 @@ namespace logarium::kafka {
 
 struct ClusterOptions {
   Installation installation;
-  std::string java;      // the program
-  std::string kept;      // a folder for configs, data and logs that stays; empty: a temporary one
-  bool for_lab = false;  // its clients do not say how their transactions ended
+  std::string java;  // the program
+  std::string kept;  // a folder for configs, data and logs that stays; empty: a temporary one
+  bool real_clients = false;  // they do not say how their transactions ended
 };
 
 // For lab::LabOptions::servers.

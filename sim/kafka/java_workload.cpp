@@ -50,6 +50,12 @@ void add_producing(const scenario::Plan& plan, const Client& client, std::int64_
   set("bytes", client.value_size.value());
   set("random", scenario::random_bytes_of(client));
   set("keys", client.keys ? client.keys->high + 1 : 0);
+  if (const auto duration = scenario::transaction_duration_of(client)) {
+    out["transactional.id"] = scenario::transactional_id(client, out.at("workload.name"));
+    set("transaction", duration->value());
+    set("aborts", client.aborts.value());
+    set("restart", client.restart_after.value());
+  }
 }
 
 void add_assignment(const scenario::Model& model, const Client& client, Properties& out) {
@@ -101,6 +107,9 @@ void add_impossible(const Client& client, std::vector<std::string>& out) {
   add_if(!work.per_record.is_constant() || !work.per_poll.is_constant() ||
              work.more_per_minute.greatest() > 0,
          "processing times must be constant");
+  add_if(!scenario::transaction_duration_of(client).value_or(client.restart_after).is_constant() ||
+             !client.restart_after.is_constant(),
+         "\"transaction duration\" and \"restart after\" must be constant");
   for (const auto& [name, value] : client.config)
     add_if(name.starts_with("logarium."), name + " is no config of Kafka");
 }

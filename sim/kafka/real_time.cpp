@@ -38,7 +38,9 @@ std::string stalled_reader(const history::History& history) {
 class RealTimeRun {
  public:
   RealTimeRun(scenario::PlanRef plan, const RealTime& how) : plan_(std::move(plan)), how_(how) {
-    if (how.servers) options_.servers = kafka_servers(how.kafka);
+    ClusterOptions kafka = how.kafka;
+    kafka.real_clients = how.clients;
+    if (how.servers) options_.servers = kafka_servers(kafka);
     options_.plots = how.plots || !how.record.empty();
     options_.before_start = [this](run::Run& run) {
       run_ = &run;

@@ -163,6 +163,8 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
     // A member that has been removed gets UNKNOWN_MEMBER_ID.
     const std::string_view why =
         was_injected(lab.run(), key.second) ? "a fault has injected that error"
+        : key.second == protocol::ErrorCode::kFencedInstanceId
+            ? "another member had joined with the same group.instance.id"
         : key.second == protocol::ErrorCode::kIllegalGeneration
             ? "the member had not learned of the group's new generation yet"
             : "it had rebalanced without the member, for example after max.poll.interval.ms or "

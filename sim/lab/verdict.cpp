@@ -246,7 +246,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
     for (const scenario::Outputs& one : expect.outputs)
       add_repeated_keys(lab.run(), lab.ledger(), one, evidence);
   }
-  reads.add_commits_beyond_end(evidence);
+  reads.add_wrong_commits(evidence);
   reads.add_awaited_topics(evidence);
   add_left_undone(lab, evidence);
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {

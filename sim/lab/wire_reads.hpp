@@ -57,8 +57,9 @@ class WireReads {
   // they may have stored a commit whose client got an error or no response, or lost one.
   // REQUIRES: `history` is a copy of the run's, and outlives the result.
   [[nodiscard]] WireReads with_stored_offsets(history::History& history) const;
-  // Records that came later than a commit beyond them, and that the group has not got.
-  void add_commits_beyond_end(run::Evidence& evidence) const;
+  // Commits beyond the end of a partition or for a topic without a subscription, and the records
+  // that the group has not got because of them.
+  void add_wrong_commits(run::Evidence& evidence) const;
   // Records that a member passed, of a topic that was created while it may have waited for that.
   void add_awaited_topics(run::Evidence& evidence) const;
   // Client ids whose fetches fit more than one group.
@@ -125,6 +126,12 @@ class WireReads {
     std::optional<history::ReaderId> reader = {};  // a tool's is chosen when it is stored
   };
 
+  struct EarlyCommit {
+    history::ClientId client = 0;
+    history::ReaderId reader = 0;
+    Offset end, offset;  // the partition's end at that time, and the offset
+  };
+
   // Older versions of a message have no topic id.
   template <class Topic>
   static Uuid id_in(const Topic& topic) {
@@ -183,6 +190,9 @@ class WireReads {
   void take_over(const Commit& commit, history::ReaderId reader);
   void add_uncommitted_starts();
   void begin_without_fetch(history::ReaderId reader, PartitionRef ref, Offset commit);
+  // Whether the group has neither subscribed to the partition nor fetched it.
+  [[nodiscard]] bool is_foreign(history::ReaderId reader, PartitionRef ref);
+  [[nodiscard]] bool has_passed(const EarlyCommit& commit, PartitionRef ref) const;
   void store(const Commit& commit);
   // Whether a real consumer had the reader's position, and its connection is closed.
   [[nodiscard]] bool is_gone(history::ReaderId reader, PartitionRef ref) const;
@@ -209,12 +219,9 @@ class WireReads {
   std::map<std::pair<std::int64_t, std::int16_t>, std::vector<Commit>> in_transactions_;
   // By group and partition: commits that count if the group is seen to have their offset.
   std::map<std::pair<std::string, PartitionRef>, std::map<Offset, Commit>> unconfirmed_;
-  struct EarlyCommit {
-    history::ClientId client = 0;
-    history::ReaderId reader = 0;
-    Offset end, offset;  // the partition's end at that time, and the offset beyond it
-  };
   std::map<std::pair<std::string, PartitionRef>, EarlyCommit> beyond_end_;  // of those last ones
+  // The first such commit that has made a consumer skip records, and the first for a foreign topic.
+  std::map<std::pair<std::string, PartitionRef>, EarlyCommit> overtaken_, foreign_;
   // Why a reader last started where it did, in case that turns out to skip records of its group.
   struct Start {
     history::Skip why;

@@ -239,16 +239,32 @@ void WireReads::begin_without_fetch(history::ReaderId id, PartitionRef ref, Offs
   history().began(id, ref, start);
 }
 
+bool WireReads::is_foreign(history::ReaderId id, PartitionRef ref) {
+  const history::Reading* reading = history().reading(id, ref);
+  return history().readers()[id].joins && read_by_peers(id, ref) < Offset(0) &&
+         (reading == nullptr || (!reading->start && reading->wanted_at == kNever));
+}
+
+bool WireReads::has_passed(const EarlyCommit& commit, PartitionRef ref) const {
+  return std::ranges::any_of(history_->reading(commit.reader, ref)->jumps, [&](const auto& jump) {
+    return jump.from <= commit.end && commit.end < jump.to;
+  });
+}
+
 void WireReads::store(const Commit& commit) {
   const auto& [client, group, ref, asked, end, by_member, maybe_tool, chosen] = commit;
   const history::ReaderId reader = chosen ? *chosen : committer(commit);
   const Offset offset = std::min({asked, end, history().partitions().at(ref).end});
+  if (by_member && is_foreign(reader, ref))
+    foreign_.try_emplace({group, ref}, EarlyCommit{client.value(), reader, end, offset});
   begin_without_fetch(reader, ref, offset);
   continue_group(reader, ref, offset);
   if (!maybe_tool || alone_.contains(client)) take_over(commit, reader);
   auto& unconfirmed = unconfirmed_[{group, ref}];
   unconfirmed.erase(unconfirmed.begin(), unconfirmed.upper_bound(asked));
-  beyond_end_.erase({group, ref});
+  if (const auto earlier = beyond_end_.extract({group, ref});
+      earlier && has_passed(earlier.mapped(), ref))
+    overtaken_.try_emplace({group, ref}, earlier.mapped());
   if (asked > offset) {
     beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
     // It still stands if the next commit is that of a transaction which turns out to be fenced.
@@ -276,7 +292,8 @@ void WireReads::hear_commit(const Client& client, const Request& request,
       errors.insert(one.error_code);
     }
   }
-  for (const ErrorCode error : {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration}) {
+  for (const ErrorCode error :
+       {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration, ErrorCode::kFencedInstanceId}) {
     if (errors.contains(error)) ++refused_[{request.group_id, error}];
   }
   for (Commit& commit : commits_in(client, request)) {
@@ -332,21 +349,44 @@ WireReads WireReads::with_stored_offsets(history::History& history) const {
   return copy;
 }
 
-void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
+void WireReads::add_wrong_commits(run::Evidence& evidence) const {
+  auto noted = overtaken_;
   for (const auto& [key, commit] : beyond_end_) {
     const auto& [group, ref] = key;
     const history::Partition& partition = history_->partitions().at(ref);
     const Offset from = std::max(commit.end, partition.readings.at(commit.reader).next);
     const std::int64_t passed = std::min(commit.offset, partition.end) - from;
-    if (from >= commit.offset || !evidence.covers(partition.topic)) continue;
-    if (passed > 0) {
+    if (from < commit.offset || has_passed(commit, ref)) noted.try_emplace(key, commit);
+    if (passed > 0 && evidence.covers(partition.topic)) {
+      evidence.hidden_misses.push_back(
+          {commit.client, commit.reader, group, partition.topic, passed});
+    }
+  }
+  for (const auto& [key, commit] : noted) {
+    const std::string& topic = history_->partitions().at(key.second).topic;
+    if (!evidence.covers(topic)) continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "group {} committed offset {} of {}-{}, whose end was {}; a consumer that starts "
+        "there skips the records between",
+        key.first, commit.offset.value(), topic, key.second.partition.value(),
+        commit.end.value())));
+  }
+  for (const auto& [key, commit] : foreign_) {
+    const auto& [group, ref] = key;
+    const history::Partition& partition = history_->partitions().at(ref);
+    const history::Reading& reading = partition.readings.at(commit.reader);
+    const std::int64_t passed = std::min(commit.offset, reading.start.value_or(commit.offset)) -
+                                run_.suite().state().find(ref)->ghost_start;
+    if (passed <= 0 || !evidence.covers(partition.topic)) continue;
+    // It may have been meant as the group's start.
+    if (reading.wanted_at != kNever) {
       evidence.hidden_misses.push_back(
           {commit.client, commit.reader, group, partition.topic, passed});
     }
     evidence.remarks.push_back(printable(fmt::format(
-        "group {} committed offset {} of {}-{}, whose end was {}; a consumer that starts "
-        "there skips the records between",
-        group, commit.offset.value(), partition.topic, ref.partition.value(), commit.end.value())));
+        "a member of group {} committed offset {} of {}-{} while no member subscribed to that "
+        "topic; a consumer that starts there skips the records before it",
+        group, commit.offset.value(), partition.topic, ref.partition.value())));
   }
 }
 

@@ -178,7 +178,7 @@ void Unread::add_to(run::Evidence& evidence,
   };
   add(prefetched,
       "{} fetched records of {} and did not commit them for {} s; its client may have prefetched "
-      "them while the application did not poll");
+      "them while the application did not poll, or the application keeps failing on one of them");
   add(abandoned,
       "{} is gone, and records of {} have waited for {} s; it may have crashed, or finished");
   add(handovers, "{} was gone, and records of {} waited for {} s for a consumer with its group id");

@@ -56,6 +56,17 @@ Advice sooner_abort(std::int64_t timeout_ms, std::int64_t interval_ms, std::int6
                  Advice::Scope::kBroker, interval_ms, 1000);
 }
 
+// Whether another simulated client has its transactional id, and if given, this as its last error.
+bool has_twin(const Scene& scene, NodeIndex producer, std::optional<protocol::ErrorCode> error) {
+  const auto& own = *scene.world.application(producer)->transaction_history();
+  return std::ranges::any_of(scene.driver.roster().clients, [&](NodeIndex other) {
+    const workload::Application* application = scene.world.application(other);
+    const auto* theirs = application == nullptr ? nullptr : application->transaction_history();
+    return other != producer && theirs && theirs->transactional_id() == own.transactional_id() &&
+           error.value_or(theirs->last_error()) == theirs->last_error();
+  });
+}
+
 }  // namespace
 
 const checkers::PartitionState* Blame::home(std::string_view topic, const std::string& key) const {
@@ -283,6 +294,10 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   const auto aborted = clues_.aborted_by.find(transaction_ref(made.transactional_id()));
   const bool timed_out =
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
+  // With KIP-890 the abort of a fenced producer counts as a retry, and gives it the new epoch.
+  if (cause.error == ErrorCode::kConcurrentTransactions && !made.open() &&
+      has_twin(scene_, producer, ErrorCode::kInvalidProducerEpoch))
+    cause.detail = "another producer with this id begins a new transaction after each abort";
   if (made.last_error() == ErrorCode::kNone && !timed_out)
     return loops && cause.why != Why::kRefused ? Cause{Why::kCrashLoop, producer} : cause;
   // Its calls time out because of this error.
@@ -314,13 +329,7 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   if (aborted->second == note::TransactionCause::kNewProducer) {
     // An application also aborts its own transaction when it replaces its producer. A real client's
     // id is not known.
-    const auto is_rival = [&](NodeIndex other) {
-      const workload::Application* application = scene_.world.application(other);
-      const auto* theirs = application == nullptr ? nullptr : application->transaction_history();
-      return other != producer && theirs && theirs->transactional_id() == made.transactional_id();
-    };
-    if (real_ != nullptr || std::ranges::any_of(scene_.driver.roster().clients, is_rival))
-      return {Why::kFenced};
+    if (real_ != nullptr || has_twin(scene_, producer, std::nullopt)) return {Why::kFenced};
     return cause.why == Why::kRefused ? cause : refusal;
   }
   const Duration took =

@@ -240,7 +240,11 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
     if (work.why != Why::kUnknown) return in_step(work, Cause::Step::kTransaction);
   }
   if (blocker.error != ErrorCode::kNone && commits_first(member, blocker)) {
-    const Cause commit = of_offset_commit(member, reader.group);
+    Cause commit = of_offset_commit(member, reader.group);
+    // Its client retries the automatic commit before a rebalance for that long.
+    if (blocker.commits_first && commit.error == ErrorCode::kUnknownTopicOrPartition)
+      commit.advice = shorter("max.poll.interval.ms", Advice::Scope::kClient,
+                              config->max_poll_interval_ms, 2000);
     if (commit.why == Why::kRefused) return in_step(commit, Cause::Step::kCommit);
   }
   blocker.error = ErrorCode::kNone;  // it is that of a commit

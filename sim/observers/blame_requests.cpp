@@ -230,7 +230,9 @@ std::optional<Cause> Blame::stranded(const Request& request) const {
        std::ranges::any_of(scene_.driver.roster().brokers, reached))) {
     return std::nullopt;
   }
-  if (!request.config->rebootstraps()) return Cause{Why::kOldAddresses};
+  if (!request.config->rebootstraps())
+    return Cause{.why = Why::kOldAddresses,
+                 .detail = "with metadata.recovery.strategy=none it does not bootstrap again"};
   return Cause{Why::kOldAddresses,
                {},
                shorter("metadata.recovery.rebootstrap.trigger.ms", Advice::Scope::kClient,

@@ -138,7 +138,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
   if (client.reader && own->polls().size() > client.polls)
     measure_end_to_end(*own, client, event.time);
   if (application->transaction_history() != nullptr) {
-    transactions_.look(event.node, *application, event.time);
+    transactions_.look(scene.world, event.node, event.time);
   }
   const bool ended = event.input == nullptr && !scene.state.node(event.node).up;
   if (!ended || !client.writer) return;

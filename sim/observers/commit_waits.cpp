@@ -33,11 +33,10 @@ const workload::TransfersApplication* as_transfers(const workload::Application& 
 }  // namespace
 
 void CommitWaits::finish(OfId& id) const {
-  if (const auto idle = std::exchange(id.idle, std::nullopt)) {
-    const Wait after{idle->second, std::max(idle->second, id.present->to), id.present->client};
-    id.present->to = idle->first;
-    finish(id);
-    id.present = after;
+  for (const auto& [from, to] : std::exchange(id.idle, {})) {
+    if (from - id.present->from > least_)
+      id.over.push_back({id.present->from, from, id.present->client, id.present->error});
+    id.present = Wait{to, std::max(to, id.present->to), id.present->client};
   }
   if (id.present && id.present->to - id.present->from > least_) id.over.push_back(*id.present);
   id.present.reset();
@@ -79,8 +78,14 @@ void CommitWaits::follow_crashes(world::NodeIndex node, const workload::Applicat
   id.crashes = true;
 }
 
-void CommitWaits::look(world::NodeIndex node, const workload::Application& application,
-                       Instant now) {
+// A producer's transaction may be open for long without any wait.
+void CommitWaits::add_progress(OfId& id, Duration waited, Instant now) const {
+  if (id.idle.empty() || waited > least_) id.idle.emplace_back(now, now);
+  id.idle.back().second = now;
+}
+
+void CommitWaits::look(const world::World& world, world::NodeIndex node, Instant now) {
+  const workload::Application& application = *world.application(node);
   constexpr auto kNoError = protocol::ErrorCode::kNone;
   const workload::TransactionHistory& made = *application.transaction_history();
   const workload::History& sent = *application.history();
@@ -88,18 +93,24 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
   const bool waits =
       made.calling() || sent.unended() > 0 || (transfers != nullptr && transfers->restoring());
   // A copier is not idle after an abort: its inputs wait for the next transaction.
-  const bool aborted = application.copy_history() == nullptr && !made.open() &&
-                       !made.ended().empty() &&
+  const bool aborted = transfers != nullptr && !made.open() && !made.ended().empty() &&
                        made.ended().back().learned == note::TransactionOutcome::kAborted;
   const OfClient before = clients_[node];
   clients_[node] = {made.ended().size(), sent.acked(), made.errors(), waits, aborted, before.kills};
   OfId& id = ids_[made.transactional_id()];
-  if (transfers != nullptr) id.transfers.insert(node);
+  const bool has_load = application.copy_history() == nullptr;
+  if (has_load) id.with_load.insert(node);
   follow_crashes(node, application, before, now);
-  if (made.errors() > before.errors) id.idle.reset();
+  if (made.errors() > before.errors) id.idle.clear();
   if (id.present && before.aborted && !before.waited && made.open() &&
       now - id.present->to > least_)
-    id.idle = {id.present->to, now};
+    id.idle = {{id.present->to, now}};
+  if (has_load && transfers == nullptr && id.present && id.present->error != kNoError &&
+      !application.awaits_restart(world.clock(node).monotonic) && !id.crashes &&
+      (!waits || sent.acked() > before.acked || (!before.waited && !id.idle.empty()))) {
+    add_progress(id, before.waited && !id.idle.empty() ? now - id.idle.back().second : Duration{},
+                 now);
+  }
   if (id.present && before.waited) {
     Wait& wait = *id.present;
     wait.to = now;
@@ -114,11 +125,11 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
 // A fenced application waits unless a twin does its work.
 void CommitWaits::await_restart(const world::World& world, OfId& id) {
   std::optional<Wait> wait;
-  for (const world::NodeIndex node : id.transfers) {
-    const auto& one = *as_transfers(*world.application(node));
+  for (const world::NodeIndex node : id.with_load) {
+    const workload::Application& one = *world.application(node);
     if (one.awaits_restart(world.clock(node).monotonic)) {
       wait = Wait{world.now(), world.now(), node, one.transaction_history()->last_error()};
-    } else if (!one.done()) {
+    } else if (one.has_transactions_left()) {
       return;
     }
   }

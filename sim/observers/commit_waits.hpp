@@ -29,7 +29,7 @@ class CommitWaits {
   explicit CommitWaits(Duration least) : least_(least) {}
 
   // After each event of a client. REQUIRES: the application makes transactions.
-  void look(world::NodeIndex node, const workload::Application& application, Instant now);
+  void look(const world::World& world, world::NodeIndex node, Instant now);
   // A client that waits may have no event for a long time.
   void pass_time(const world::World& world);
   // The clients whose present wait began before `time`.
@@ -50,21 +50,23 @@ class CommitWaits {
     std::size_t ended = 0;
     std::uint64_t acked = 0, errors = 0;
     bool waited = false;
-    bool aborted = false;  // its last transaction, and it has begun no other
+    bool aborted = false;  // its last transfer, and it has begun no other
     Kills kills = {};
   };
   struct OfId {
     std::optional<Wait> present;
-    // When it went idle after an abort, and began again. That counts only if it fails once more.
-    std::optional<std::pair<Instant, Instant>> idle;
+    // The times since the last error in which it was idle or made progress. They count only if it
+    // fails once more.
+    std::vector<std::pair<Instant, Instant>> idle;
     std::vector<Wait> over;
     Instant succeeded{0};                  // when a transaction last ended without an error
     bool crashes = false;                  // the present wait is a crash loop
-    std::set<world::NodeIndex> transfers;  // the clients of that kind
+    std::set<world::NodeIndex> with_load;  // its clients, unless they are copiers
   };
   void finish(OfId& id) const;
   void follow_crashes(world::NodeIndex node, const workload::Application& application,
                       const OfClient& before, Instant now);
+  void add_progress(OfId& id, Duration waited, Instant now) const;
   static void await_restart(const world::World& world, OfId& id);
 
   Duration least_;

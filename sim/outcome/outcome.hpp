@@ -105,13 +105,18 @@ struct Experiment {
   std::vector<std::string> side_effects;  // that verdict, and the counts that got notably worse
 };
 
-// The same run with the remedies of all its losses.
-struct LossExperiment {
+// Settings that should bring a count of records to 0.
+struct RecordAdvice {
+  std::string count;
   std::vector<checkers::SettingChange> changes;
-  std::int64_t before = 0, after = 0;  // records lost
-  bool acknowledged = true;            // false: none of those was lost, and committed ones count
-  std::string problem;                 // why the scenario cannot run so; else empty
-  std::vector<std::string> side_effects;
+};
+
+// The same run with those settings.
+struct CountExperiment {
+  RecordAdvice advice;
+  std::int64_t before = 0, after = 0;
+  std::string problem = {};  // why the scenario cannot run so; else empty
+  std::vector<std::string> side_effects = {};
 };
 
 // A fault of the scenario, with each time that it was applied.
@@ -190,8 +195,10 @@ struct Outcome {
   Records records;
   std::vector<Copied> copied;
   std::vector<PipelineResult> pipelines;
-  std::optional<std::vector<Experiment>> experiments;             // of `run --explain`
-  std::optional<LossExperiment> loss_experiment;                  // the same
+  std::optional<std::vector<Experiment>> experiments;  // of `run --explain`
+  std::optional<CountExperiment> loss_experiment;      // the same, with the remedies of all losses
+  std::vector<RecordAdvice> record_advice;
+  std::vector<CountExperiment> record_experiments;                // the same, with each of those
   std::optional<std::vector<FaultExperiment>> fault_experiments;  // of `run --explain-faults`
   std::vector<GroupReport> groups;                                // of consumers
   std::uint64_t violation_count = 0;

@@ -13,8 +13,8 @@
 #include "sim/impact/evidence.hpp"
 #include "sim/run/run.hpp"
 #include "sim/workload/copy_history.hpp"
-#include "sim/workload/producer_application.hpp"
 #include "sim/workload/record_value.hpp"
+#include "sim/workload/transactional_producer.hpp"
 
 namespace logarium::run {
 namespace {
@@ -106,7 +106,8 @@ Copiers copiers_of(const Run& run) {
     const workload::Application* application = run.world().application(node);
     if (application == nullptr ||
         (application->copy_history() == nullptr &&
-         dynamic_cast<const workload::ProducerApplication*>(application) == nullptr))
+         dynamic_cast<const workload::ProducerApplication*>(application) == nullptr &&
+         dynamic_cast<const workload::TransactionalProducer*>(application) == nullptr))
       continue;
     const workload::History& own = *application->history();
     if (own.begun() == 0) continue;
@@ -200,7 +201,9 @@ std::string doubt_about(const PipelineResult& result, const KeyCounts& inputs,
   }
   if (inputs.keyless > 0) return fmt::format("{} inputs have no key", inputs.keyless);
   if (result.inputs == 0) return "there are no inputs";
-  if (outputs.keyless > 0 && result.missing > 0)
+  // Each may be the output of one input.
+  if (result.missing > 0 && !result.repeats_too_often() &&
+      outputs.keyless >= (times == Times::kAtMostOnce ? 1 : result.missing))
     return fmt::format("{} outputs have no key", outputs.keyless);
   if (times == Times::kAtMostOnce && result.missing == result.inputs && result.unmatched > 0)
     return "no output has the key of an input";
@@ -233,6 +236,9 @@ std::string PipelineResult::problem() const {
     if (sharing > 0)
       parts.push_back(
           fmt::format("for {} of them another input with the same key has one", sharing));
+    if (keyless > 0)
+      parts.push_back(
+          fmt::format("up to {} of them may have one without a key", std::min(keyless, missing)));
   }
   if (of_aborted > 0 && repeats_too_often()) {
     parts.push_back(fmt::format("{} {} only an aborted input, such as key {} (see isolation.level)",
@@ -292,6 +298,7 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
                                  : out.unmatched) += total_of(records);
     if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
   }
+  out.keyless = outputs.keyless;
   if (evidence.real_clients) out.sharing = superseded;
   out.undecided = doubt_about(out, inputs, outputs, evidence.lab, superseded, retries, of_open);
   return out;

@@ -25,6 +25,7 @@ struct PipelineResult {
   std::vector<std::string> aborted_keys = {};
   bool by_totals = false;    // keys repeat, and outputs do not show which input they are of
   std::int64_t sharing = 0;  // in a lab: those of `missing` whose key has an output
+  std::int64_t keyless = 0;  // outputs
 
   // What is not as expected, in a sentence; empty when all is, or when it is undecided.
   [[nodiscard]] std::string problem() const;

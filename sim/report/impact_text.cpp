@@ -81,7 +81,7 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
       const Cause &a = first.reasons.front().cause, &b = wait.reasons.front().cause;
       return first.topic == wait.topic && place && a.why == b.why && a.node == b.node &&
              shares_causes(first, wait) && shares_causes(wait, first) &&
-             wait.total * 3 >= first.total * 2 &&
+             wait.total * 3 >= first.total * 2 && first.gave_up == wait.gave_up &&
              (first.who == wait.who ? other.parties.size() == 1 : other.partitions.size() == 1);
     });
     if (same == out.end()) {
@@ -131,6 +131,24 @@ std::string reasons_of(const Impact::Wait& wait) {
   return out;
 }
 
+std::string count_experiment_text(const CountExperiment& one) {
+  const std::string& count = one.advice.count;
+  const std::string after = count == "lost" ? fmt::format("{} acknowledged records lost", one.after)
+                            : count == "explained losses"
+                                ? fmt::format("{} committed records lost", one.after)
+                                : scenario::count_text(count, one.after);
+  std::string out =
+      fmt::format("  with {}: {}\n", changes_text(one.advice.changes),
+                  !one.problem.empty() ? "cannot be tried: " + one.problem
+                                       : fmt::format("{}{} instead of {}",
+                                                     one.after > one.before    ? "WORSE: "
+                                                     : one.after == one.before ? "NO EFFECT: "
+                                                                               : "",
+                                                     after, one.before));
+  for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';
+  return out;
+}
+
 // `state`: what the party or the partition was, with {who}.
 std::string waits_text(std::string_view label, std::string_view state,
                        const std::vector<AlikeWaits>& all, Instant start) {
@@ -150,7 +168,9 @@ std::string waits_text(std::string_view label, std::string_view state,
                                   : fmt::format(" in {}{} periods, the longest",
                                                 one.periods.size() > 1 ? "up to " : "", times),
                        in_seconds(one.from - start, 1),
-                       wait.stretches.back().open ? " to the end of the run" : "");
+                       wait.stretches.back().open ? " to the end of the run"
+                       : wait.gave_up             ? "; no later write succeeded"
+                                                  : "");
     out += reasons_of(wait);
   }
   if (all.size() > kWaitsShown) {
@@ -282,19 +302,8 @@ std::string impact_text(const Outcome& outcome) {
 std::string experiments_text(const Outcome& outcome) {
   if (!outcome.experiments) return {};
   std::string out = "\nExperiments\n";
-  if (const auto& loss = outcome.loss_experiment) {
-    out += fmt::format(
-        "  with {}: {}\n", changes_text(loss->changes),
-        !loss->problem.empty()
-            ? "cannot be tried: " + loss->problem
-            : fmt::format("{}{} {} records lost instead of {}",
-                          loss->after > loss->before    ? "WORSE: "
-                          : loss->after == loss->before ? "NO EFFECT: "
-                                                        : "",
-                          loss->after, loss->acknowledged ? "acknowledged" : "committed",
-                          loss->before));
-    for (const std::string& effect : loss->side_effects) out += "    but " + effect + '\n';
-  }
+  if (outcome.loss_experiment) out += count_experiment_text(*outcome.loss_experiment);
+  for (const CountExperiment& one : outcome.record_experiments) out += count_experiment_text(one);
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     out += fmt::format("  with {}: {}\n", tried_text(one.setting, one.to),

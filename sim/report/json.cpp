@@ -163,6 +163,7 @@ Json waits_json(const std::vector<Impact::Wait>& waits, const std::string& who) 
     out["total_s"] = seconds_of(wait.total.ns);
     out["times"] = wait.stretches.size();
     out["longest_from_s"] = seconds_of(wait.longest().from.ns);
+    if (wait.gave_up) out["gave_up"] = true;
     out["why"] = wait.why();
     out["setting"] = wait.setting();
     for (const Impact::Reason& reason : wait.reasons) out["causes"].push_back(reason_json(reason));
@@ -222,6 +223,7 @@ Json records_json(const Records& records) {
                       {"unknown", sent.unknown + sent.unanswered},
                       {"pending", sent.pending()},
                       {"lost", stored.lost},
+                      {"aborted", stored.aborted},
                       {"stored_twice", stored.stored_twice},
                       {"possibly_stored_twice", stored.possibly_stored_twice},
                       {"reordered", stored.reordered}});
@@ -275,13 +277,22 @@ void add_lists(const Outcome& outcome, Json& json) {
                                 {"injected", one.kind != Happening::Kind::kCluster}});
   }
   if (const auto& loss = outcome.loss_experiment) {
-    json["loss_experiment"] = {{"set", run::set_options(loss->changes)},
+    json["loss_experiment"] = {{"set", run::set_options(loss->advice.changes)},
                                {"lost_before", loss->before},
                                {"lost_after", loss->after},
                                {"side_effects", loss->side_effects},
                                {"problem", loss->problem}};
   }
   if (!outcome.experiments) return;
+  json["record_experiments"] = Json::array();
+  for (const CountExperiment& one : outcome.record_experiments) {
+    json["record_experiments"].push_back({{"count", one.advice.count},
+                                          {"set", run::set_options(one.advice.changes)},
+                                          {"before", one.before},
+                                          {"after", one.after},
+                                          {"side_effects", one.side_effects},
+                                          {"problem", one.problem}});
+  }
   json["experiments"] = Json::array();
   for (const Experiment& one : *outcome.experiments) {
     json["experiments"].push_back({{"setting", one.setting},

@@ -49,9 +49,12 @@ std::string producers_line(const Outcome& outcome) {
   const auto count = [&outcome](std::string_view name) { return count_in(outcome, name); };
   const std::string failed =
       uncertain == 0 ? "failed" : fmt::format("failed ({} of them may be stored)", uncertain);
+  const std::int64_t aborted = count("aborted records");
+  const std::string acknowledged =
+      aborted == 0 ? "acknowledged" : fmt::format("acknowledged ({} of them aborted)", aborted);
   const std::int64_t internal = count("lost") - outcome.records.lost();
   return Figures()
-      .always(count("acked"), "acknowledged")
+      .always(count("acked"), acknowledged)
       .if_any(count("sent with acks=0"), "sent with acks=0")
       .always(count("failed"), failed)
       .if_any(count("possibly failed"), "possibly failed")

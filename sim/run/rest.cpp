@@ -9,7 +9,6 @@
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
-#include "engine/replica/manager.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/names.hpp"
@@ -118,8 +117,13 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
 std::string_view throttle_text(const world::World& world, const PartitionState& partition) {
   const auto throttles = [&](const ReplicaState& replica) {
     const server::ServerNode* server = checkers::server_at(world, replica.node);
-    return server != nullptr && server->replicas() != nullptr &&
-           server->replicas()->throttles(partition.ref, world.clock(replica.node).monotonic);
+    if (server == nullptr || server->image() == nullptr) return false;
+    // Replicas fetch in bursts, so at any one moment the rate may be within the limit.
+    return std::ranges::any_of(
+        server->image()->config(metadata::ResourceType::kTopic, partition.promise.name),
+        [](const auto& one) {
+          return one.first.ends_with(".throttled.replicas") && !one.second.empty();
+        });
   };
   return std::ranges::any_of(partition.states, throttles)
              ? ", and the topic's replication is throttled"

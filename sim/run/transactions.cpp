@@ -25,8 +25,10 @@ std::string transactions_missing(const world::World& world, const scenario::Driv
   // A quorum that alone was healed may leave a transactional id without its coordinator.
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
   for (const world::NodeIndex client : driver.roster().clients) {
+    const workload::Application* application = world.application(client);
+    if (application == nullptr || !application->has_transactions_left()) continue;
     const workload::TransfersApplication* transfers = transfers_at(world, client);
-    if (transfers == nullptr || transfers->done()) continue;
+    if (transfers == nullptr) return world.name(client) + " has not finished its transactions";
     return world.name(client) + (transfers->restoring() ? " is still restoring its balances"
                                                         : " has not finished its transfers");
   }

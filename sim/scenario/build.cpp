@@ -12,6 +12,7 @@
 #include "engine/server/setup.hpp"
 #include "engine/zk_mode/defaults.hpp"
 #include "sim/fuzz/fuzzer.hpp"
+#include "sim/scenario/client_loads.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/address.hpp"
 #include "sim/scenario/roles.hpp"
@@ -21,12 +22,7 @@
 #include "sim/scenario/socket_buffers.hpp"
 #include "sim/scenario/zookeeper.hpp"
 #include "sim/workload/admin_application.hpp"
-#include "sim/workload/consumer_application.hpp"
-#include "sim/workload/copier_application.hpp"
-#include "sim/workload/group_consumer_application.hpp"
-#include "sim/workload/producer_application.hpp"
 #include "sim/workload/relay_application.hpp"
-#include "sim/workload/transfers_application.hpp"
 #include "sim/world/protocol_wire.hpp"
 
 namespace logarium::scenario {
@@ -311,14 +307,19 @@ class Builder {
   world::NodeIndex add_producer(const Client& client, std::int64_t turn, const std::string& name) {
     Properties properties = properties_of(client.config);
     properties.try_emplace("client.id", name);
+    if (is_transactional(client)) properties["transactional.id"] = transactional_id(client, name);
     const auto config = parse_producer_config(properties);
     ENSURE(config.ok());
     std::unique_ptr<workload::Application> application;
     if (client.part == ClientPart::kMirror) {
       application = std::make_unique<workload::RelayApplication>(++applications_);
+    } else if (is_transactional(client)) {
+      application = std::make_unique<workload::TransactionalProducer>(
+          producer_load(model_, client, ++applications_, turn),
+          transaction_load(client, config.value()), random_of(name));
     } else {
-      application = std::make_unique<workload::ProducerApplication>(producer_load(client, turn),
-                                                                    random_of(name));
+      application = std::make_unique<workload::ProducerApplication>(
+          producer_load(model_, client, ++applications_, turn), random_of(name));
     }
     return add_client_node(name, user_of(client), weighed(config.value(), model_, client),
                            std::move(application));
@@ -336,10 +337,10 @@ class Builder {
     if (client.part == ClientPart::kMirror) {
       application = std::make_unique<workload::RelayApplication>(0);
     } else if (client.group.empty()) {
-      application =
-          std::make_unique<workload::ConsumerApplication>(consumer_load(client), random_of(name));
+      application = std::make_unique<workload::ConsumerApplication>(consumer_load(model_, client),
+                                                                    random_of(name));
     } else {
-      workload::GroupLoad load = member_load(client);
+      workload::GroupLoad load = member_load(model_, client);
       load.auto_commit = config.value().enable_auto_commit;
       application = std::make_unique<workload::GroupConsumerApplication>(load, random_of(name));
     }
@@ -363,51 +364,15 @@ class Builder {
       add_member_configs(client, name, reading);
       reading["enable.auto.commit"] = "false";
       application = std::make_unique<workload::CopierApplication>(
-          member_load(client), copier_load(client, id), random_of(name));
+          member_load(model_, client), copier_load(client, ++applications_, id), random_of(name));
     } else {
-      application = std::make_unique<workload::TransfersApplication>(transfers_load(client, id),
-                                                                     random_of(name));
+      application = std::make_unique<workload::TransfersApplication>(
+          transfers_load(model_, client, ++applications_, id), random_of(name));
     }
     const auto consumer = parse_consumer_config(reading);
     ENSURE(consumer.ok());
     return add_client_node(name, user_of(client), consumer.value(), std::move(application),
                            producer.value());
-  }
-
-  workload::CopierLoad copier_load(const Client& client, const std::string& id) {
-    using workload::Guarantee;
-    workload::CopierLoad load;
-    load.application = ++applications_;
-    load.guarantee = client.guarantee == GuaranteeKind::kAtMostOnce    ? Guarantee::kAtMostOnce
-                     : client.guarantee == GuaranteeKind::kAtLeastOnce ? Guarantee::kAtLeastOnce
-                                                                       : Guarantee::kExactlyOnce;
-    load.group = client.group;
-    load.to = client.topic;
-    load.transactional_id = id;
-    load.aborts_ppm = client.aborts.value();
-    load.rewinds = client.rewind;
-    load.restart_after = to_delay(client.restart_after);
-    return load;
-  }
-
-  workload::TransfersLoad transfers_load(const Client& client, const std::string& id) {
-    workload::TransfersLoad load;
-    load.application = ++applications_;
-    load.transactional_id = id;
-    load.accounts = {client.topic, static_cast<std::int32_t>(client.accounts), client.balance};
-    for (const Topic& topic : model_.topics) {
-      if (topic.name != client.topic) continue;
-      load.partitions = static_cast<std::int32_t>(topic.partitions.value());
-    }
-    load.interval = seconds(3600) * client.count.value() / client.rate.value();
-    load.pause = to_delay(client.pause);
-    load.aborts_ppm = client.aborts.value();
-    load.restart_after = to_delay(client.restart_after);
-    load.record_bytes = static_cast<std::size_t>(client.value_size.value());
-    if (client.records.value() > 0) {
-      load.transfers_max = static_cast<std::uint64_t>(client.records.value());
-    }
-    return load;
   }
 
   static void add_member_configs(const Client& client, const std::string& name,
@@ -421,63 +386,6 @@ class Builder {
     if (client.commit != CommitKind::kAutomatic) properties["enable.auto.commit"] = "false";
     properties.try_emplace("auto.offset.reset",
                            client.from == ReadFrom::kEarliest ? "earliest" : "latest");
-  }
-
-  workload::GroupLoad member_load(const Client& client) const {
-    using Commits = workload::GroupLoad::Commits;
-    workload::GroupLoad load;
-    load.topics = client.topics;
-    load.commits = client.commit == CommitKind::kAutomatic         ? Commits::kAutomatic
-                   : client.commit == CommitKind::kAfterProcessing ? Commits::kAfterProcessing
-                                                                   : Commits::kBeforeProcessing;
-    load.per_record = to_delay(weighed(client.processing.per_record, model_));
-    load.per_poll = to_delay(client.processing.per_poll);
-    load.more_per_minute = client.processing.more_per_minute.duration();
-    return load;
-  }
-
-  workload::ProducerLoad producer_load(const Client& client, std::int64_t turn) {
-    workload::ProducerLoad load;
-    load.application = ++applications_;
-    load.topic = client.topic;
-    load.rate = client.rate.value();
-    load.per = seconds(3600) * model_.sample;
-    load.count = static_cast<std::int32_t>(client.count.value());
-    load.turn = static_cast<std::int32_t>(turn);
-    load.spacing = client.spacing == SpacingKind::kPoisson
-                       ? workload::ProducerLoad::Spacing::kPoisson
-                       : workload::ProducerLoad::Spacing::kConstant;
-    load.record_bytes = static_cast<std::int32_t>(client.value_size.value());
-    load.random_bytes = static_cast<std::size_t>(random_bytes_of(client));
-    if (client.keys) {
-      const bool zipf = client.keys->shape == Number::Shape::kZipf;
-      load.keys =
-          zipf ? workload::ProducerLoad::Keys::kZipf : workload::ProducerLoad::Keys::kUniform;
-      load.key_count = static_cast<std::uint32_t>(client.keys->high + (zipf ? 0 : 1));
-      load.tombstones_ppm = static_cast<std::uint32_t>(client.tombstones.value());
-    }
-    if (client.records.value() > 0) {
-      load.records_max = static_cast<std::uint64_t>(client.records.value() / model_.sample);
-    }
-    return load;
-  }
-
-  [[nodiscard]] workload::ConsumerLoad consumer_load(const Client& client) const {
-    workload::ConsumerLoad load;
-    load.from.kind = client.from == ReadFrom::kEarliest ? client::SeekTarget::Kind::kBeginning
-                                                        : client::SeekTarget::Kind::kEnd;
-    for (const std::string& text : client.assign) {
-      const auto topic = std::find_if(model_.topics.begin(), model_.topics.end(),
-                                      [&text](const Topic& t) { return t.name == text; });
-      if (topic != model_.topics.end()) {
-        for (std::int64_t p = 0; p < topic->partitions.value(); ++p) {
-          load.partitions.push_back({text, PartitionIndex(static_cast<std::int32_t>(p))});
-        }
-      } else if (const auto parsed = parse_partition(text)) {
-        load.partitions.push_back({parsed->topic, PartitionIndex(parsed->partition)});
-      }
-    }
-    return load;
   }
 
   void add_admin() {

@@ -18,26 +18,44 @@ std::string path_of_client(const Model& model, std::size_t i) {
 
 // With each value that may be drawn: one that switches idempotence off excludes transactions.
 void check_producer_configs(const Client& client, const std::string& at, Findings& findings) {
-  ConfigMap config = client.producer_config;
+  ConfigMap config = producer_configs(client);
   if (is_transactional(client)) config.try_emplace(kIdConfig, ConfigValue{"any", {}, {}});
   std::string problem = check_configs(ConfigKind::kProducer, config);
-  for (const auto& [name, value] : client.producer_config) {
+  for (const auto& [name, value] : producer_configs(client)) {
     for (std::size_t i = 1; i < value.pick.size() && problem.empty(); ++i) {
       ConfigMap drawn = config;
       drawn[name] = ConfigValue{value.pick[i], {}, {}};
       problem = check_configs(ConfigKind::kProducer, drawn);
     }
   }
-  if (!problem.empty()) findings.add_at(at + ".producer config", problem);
+  if (!problem.empty()) findings.add_at(at, problem);
   const auto id = config.find(kIdConfig);
   if (id == config.end()) return;
-  const std::string here = at + ".producer config.transactional.id";
+  const std::string here = at + ".transactional.id";
   if (!is_transactional(client)) {
     findings.add_at(here, "transactional.id requires \"guarantee\": \"exactly once\"");
   } else if (id->second.text.empty() || id->second.number || !id->second.pick.empty()) {
     findings.add_at(here,
                     "this must be a single name; by default each node uses its own name as id");
   }
+}
+
+void check_transaction_keys(const Client& client, const std::string& at, std::string_view needed,
+                            Findings& findings) {
+  for (const std::string_view key : {"aborts", "rewind", "restart after"}) {
+    const bool set = key == "aborts"   ? client.aborts != Client{}.aborts
+                     : key == "rewind" ? !client.rewind
+                                       : client.restart_after != Client{}.restart_after;
+    if (is_transactional(client) || !set) continue;
+    findings.add_at(fmt::format("{}.{}", at, key), fmt::format("\"{}\" requires {}", key, needed));
+  }
+}
+
+void check_producer_transactions(const Client& client, const std::string& at, Findings& findings) {
+  check_transaction_keys(client, at, "\"transaction duration\" or a transactional.id", findings);
+  // Configs that are wrong without transactions, too, have their finding.
+  if (is_transactional(client) && check_configs(ConfigKind::kProducer, client.config).empty())
+    check_producer_configs(client, at + ".config", findings);
 }
 
 void check_transfers(const Client& client, const std::string& at, const Names& names,
@@ -78,14 +96,7 @@ void check_copier(const Model& model, const Client& client, const std::string& a
         "the output topic is also the input topic, or other copiers lead back to that, so records "
         "would be copied forever");
   }
-  for (const std::string_view key : {"aborts", "rewind", "restart after"}) {
-    const std::string here = fmt::format("{}.{}", at, key);
-    const bool set = key == "aborts"   ? client.aborts != Client{}.aborts
-                     : key == "rewind" ? !client.rewind
-                                       : client.restart_after != Client{}.restart_after;
-    if (is_transactional(client) || !set) continue;
-    findings.add_at(here, fmt::format("\"{}\" requires \"guarantee\": \"exactly once\"", key));
-  }
+  check_transaction_keys(client, at, "\"guarantee\": \"exactly once\"", findings);
   const auto differs = [&client](const Client& other) {
     return other.group == client.group &&
            (other.topic != client.topic || other.topics != client.topics ||
@@ -106,8 +117,9 @@ void check_twins(const Model& model, Findings& findings) {
     const std::size_t other = first.try_emplace(node.id, node.client).first->second;
     const Client& a = model.clients[other];
     const Client& b = model.clients[node.client];
-    const bool alike = a.kind == b.kind && a.topic == b.topic && a.accounts == b.accounts &&
-                       a.balance == b.balance;
+    const bool alike = a.kind == b.kind &&
+                       (a.kind == ClientKind::kProducer ||
+                        (a.topic == b.topic && a.accounts == b.accounts && a.balance == b.balance));
     if (alike || !told.insert(node.client).second) continue;
     findings.add_at(path_of_client(model, node.client),
                     fmt::format("it shares the transactional.id \"{}\" with clients[{}]; both need "
@@ -142,12 +154,9 @@ void check_transactions(const Model& model, const Names& names, Findings& findin
   for (std::size_t i = 0; i < model.clients.size(); ++i) {
     const Client& client = model.clients[i];
     const std::string at = path_of_client(model, i);
-    if (client.kind == ClientKind::kProducer && client.config.contains(kIdConfig)) {
-      findings.add_at(at + ".config.transactional.id",
-                      "a \"producer\" does not use transactions; use \"transfers\" or \"copier\"");
-    }
+    if (client.kind == ClientKind::kProducer) check_producer_transactions(client, at, findings);
     if (client.kind == ClientKind::kProducer || client.kind == ClientKind::kConsumer) continue;
-    check_producer_configs(client, at, findings);
+    check_producer_configs(client, at + ".producer config", findings);
     if (client.kind == ClientKind::kTransfers) {
       check_transfers(client, at, names, findings);
     } else {

@@ -129,8 +129,15 @@ std::int64_t random_bytes_of(const Client& producer) {
   return producer.value_size.value() * ppm / 1'000'000;
 }
 
+std::optional<Number> transaction_duration_of(const Client& client) {
+  if (client.kind != ClientKind::kProducer || client.part == ClientPart::kMirror) return {};
+  if (client.transaction_duration || !client.config.contains("transactional.id"))
+    return client.transaction_duration;
+  return Number::of(milliseconds(100));
+}
+
 bool is_transactional(const Client& client) {
-  return client.kind == ClientKind::kTransfers ||
+  return client.kind == ClientKind::kTransfers || transaction_duration_of(client) ||
          (client.kind == ClientKind::kCopier && client.guarantee == GuaranteeKind::kExactlyOnce);
 }
 
@@ -139,8 +146,8 @@ bool has_transactions(const Model& model) {
 }
 
 std::string transactional_id(const Client& client, const std::string& node) {
-  const auto given = client.producer_config.find("transactional.id");
-  return given == client.producer_config.end() ? node : given->second.text;
+  const auto given = producer_configs(client).find("transactional.id");
+  return given == producer_configs(client).end() ? node : given->second.text;
 }
 
 std::vector<TransactionalNode> transactional_nodes(const Model& model) {

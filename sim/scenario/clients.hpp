@@ -43,6 +43,8 @@ struct ClientNode {
 // Why inputs that the copier loses or doubles are not counted; empty when they are.
 [[nodiscard]] std::string uncounted_outputs(const Model& model, const Client& copier);
 
+// Empty for all but a "producer" that uses transactions.
+[[nodiscard]] std::optional<Number> transaction_duration_of(const Client& client);
 [[nodiscard]] bool is_transactional(const Client& client);
 [[nodiscard]] bool has_transactions(const Model& model);
 // What its configs say, else the node's name.

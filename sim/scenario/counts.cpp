@@ -77,6 +77,8 @@ constexpr Count kOwnCounts[] = {
      "records delivered but never processed", kRecords | kOfReaders | kSimulated},
     {"committed transactions", "committed transaction", "committed transactions", kTransactional},
     {"aborted transactions", "aborted transaction", "aborted transactions", kTransactional},
+    {"aborted records", "acknowledged record of an aborted transaction",
+     "acknowledged records of aborted transactions", kRecords | kOfWriters | kTransactional},
     {"fenced transactions", "transaction of a fenced producer", "transactions of fenced producers",
      kTransactional | kSimulated},
     {"unknown transactions", "transaction with an unknown outcome",

@@ -207,6 +207,10 @@ std::string client_text(const Client& client) {
     if (client.random_bytes)
       load += fmt::format(" ({} random)", in_words(*client.random_bytes, Unit::kShare));
     if (client.keys) load += ", keys " + in_words(*client.keys, Unit::kCount);
+    if (const auto duration = transaction_duration_of(client))
+      load += ", in transactions of " + in_words(*duration, Unit::kDuration);
+    if (client.aborts != Client{}.aborts)
+      load += fmt::format(" ({} aborted)", in_words(client.aborts, Unit::kShare));
     if (client.records != Number::constant(0)) {
       load += fmt::format(", at most {} records each", in_words(client.records, Unit::kCount));
     }

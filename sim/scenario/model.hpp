@@ -183,8 +183,9 @@ struct Client {
   Number value_size = Number::constant(100);
   std::optional<Number> random_bytes;  // share of each value; empty: none
   SpacingKind spacing = SpacingKind::kConstant;
-  std::optional<Number> keys;               // key number, drawn per record; empty: no keys
-  Number tombstones = Number::constant(0);  // share of records that delete their key
+  std::optional<Number> keys;                  // key number, drawn per record; empty: no keys
+  Number tombstones = Number::constant(0);     // share of records that delete their key
+  std::optional<Number> transaction_duration;  // see transaction_duration_of()
   // consumer
   std::vector<std::string> assign;  // "orders-0", or "orders" for all its partitions
   ReadFrom from = ReadFrom::kEarliest;
@@ -198,13 +199,14 @@ struct Client {
   Processing processing;
   // transfers and copier: they write to `topic`, and a copier is a member that reads `topics`
   ConfigMap producer_config;
-  Number aborts = Number::constant(0);            // share of transactions
-  Number restart_after = Number::of(seconds(1));  // being fenced
   std::int64_t accounts = 10;
   std::int64_t balance = 1000;
   Number pause = Number::constant(0);  // between the legs of a transfer
   GuaranteeKind guarantee = GuaranteeKind::kExactlyOnce;
   bool rewind = true;
+  // all that use transactions
+  Number aborts = Number::constant(0);            // share of transactions
+  Number restart_after = Number::of(seconds(1));  // being fenced
   void fields_of(int which, Visitor& v);
   void fields(Visitor& v);
 };

@@ -97,12 +97,16 @@ void assignment_fields(Client& c, Visitor& v) {
   v.flag({"static", "Static members: group.instance.id is the name of the node."}, c.is_static);
 }
 
-// Of a client that has a producer and a consumer.
-void application_fields(Client& c, Visitor& v) {
+void transaction_fields(Client& c, Visitor& v) {
   v.number({"aborts", "Share of transactions that it aborts after sending all records."}, c.aborts,
            kShareRule);
   v.number({"restart after", "Delay before a fenced client creates a new producer."},
            c.restart_after, kWork);
+}
+
+// Of a client that has a producer and a consumer.
+void application_fields(Client& c, Visitor& v) {
+  transaction_fields(c, v);
   v.number({"count", "Number of clients; transactional.id is by default the name of each."},
            c.count, {Unit::kCount, 1, 1000});
   v.number({"start", "Start time, counted from ready."}, c.start, kTime);
@@ -300,6 +304,11 @@ void Client::fields_of(int which, Visitor& v) {
         keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});
     v.number({"tombstones", "Share of records that are tombstones (null value)."}, tombstones,
              {Unit::kShare, 0, 1'000'000});
+    v.number({"transaction duration",
+              "Sends in transactions, and commits each after this time; 100ms if the config has "
+              "a transactional.id."},
+             transaction_duration, kWork);
+    transaction_fields(*this, v);
     v.number({"start", "Start time, counted from ready."}, start, kTime);
     v.config({"config", "Kafka's producer configs."}, config, ConfigKind::kProducer);
     return;

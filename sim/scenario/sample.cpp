@@ -68,6 +68,7 @@ std::string client_problem(const Client& client, std::int64_t factor) {
   if (client.kind == ClientKind::kTransfers || client.kind == ClientKind::kCopier) {
     return fmt::format("\"{}\" is neither a producer nor a consumer", name);
   }
+  if (is_transactional(client)) return fmt::format("\"{}\" uses transactions", name);
   const std::int64_t records = client.records.least();
   if (client.records.greatest() > 0 && records % factor * kRoundingShare >= records) {
     return fmt::format("\"{}\" sends only {} records", name, records);

@@ -86,6 +86,10 @@ class Application {
   [[nodiscard]] virtual const GroupHistory* group_history() const { return nullptr; }
   // What became of its transactions; null for applications that make none.
   [[nodiscard]] virtual const TransactionHistory* transaction_history() const { return nullptr; }
+  // Whether it has a transaction to end, or load for more. Copiers follow their inputs instead.
+  [[nodiscard]] virtual bool has_transactions_left() const { return false; }
+  // Whether it has load for more transactions at that time, and no usable producer.
+  [[nodiscard]] virtual bool awaits_restart(Instant) const { return false; }
   // Which input each of its outputs was made from; null for all but copiers.
   [[nodiscard]] virtual const CopyHistory* copy_history() const { return nullptr; }
   [[nodiscard]] virtual std::unique_ptr<Application> clone() const = 0;

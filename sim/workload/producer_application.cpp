@@ -120,6 +120,13 @@ void ProducerApplication::wake(const Now& now, Calls& out) {
   plan_next(now.monotonic);
 }
 
+void ProducerApplication::catch_up(const Now& now, std::int64_t records_max, Calls& out) {
+  for (std::int64_t sent = 1; next_deadline() <= now.monotonic; ++sent) {
+    send(now, out);
+    plan_next(sent * load_.records_per_call < records_max ? next_at_ : now.monotonic);
+  }
+}
+
 void ProducerApplication::on_answer(const Now& now, CommandId, const CommandResultRef& result,
                                     Calls&) {
   const CommandResult* given = result.get();

@@ -29,6 +29,10 @@ void Transactor::send_offsets(std::vector<client::CommittedOffset> offsets,
   out.add(CommandId(next_command_++), std::move(command));
 }
 
+void Transactor::flush(Calls& out) {
+  out.add(CommandId(next_command_++), std::make_shared<client::Flush>());
+}
+
 void Transactor::end(TransactionOp::Asked asked, Calls& out) {
   history_.ask(asked);
   call(asked == TransactionOp::Asked::kCommit ? Transact::Step::kCommit : Transact::Step::kAbort,

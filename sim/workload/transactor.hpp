@@ -28,6 +28,7 @@ class Transactor {
   void begin(Uid first_uid, Instant now, Calls& out);
   void send_offsets(std::vector<client::CommittedOffset> offsets, client::GroupMetadata group,
                     Calls& out);
+  void flush(Calls& out);
   // REQUIRES: kCommit or kAbort.
   void end(TransactionOp::Asked asked, Calls& out);
 

@@ -51,16 +51,14 @@ class TransfersApplication final : public Application {
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
   [[nodiscard]] std::uint64_t random_fingerprint() const override { return random_.fingerprint(); }
-  // Whether it will do nothing more until its process starts again.
-  [[nodiscard]] bool done() const { return task_ == Task::kDone; }
+  [[nodiscard]] bool has_transactions_left() const override { return task_ != Task::kDone; }
   [[nodiscard]] bool restoring() const { return task_ == Task::kRestoring; }
   // The offset up to which it has yet to read the partition.
   [[nodiscard]] std::optional<Offset> unrestored(PartitionIndex partition) const {
     const auto barrier = barriers_.find(partition);
     return barrier == barriers_.end() ? std::nullopt : std::optional(barrier->second.offset);
   }
-  // Whether it has transfers left to make, and no usable producer.
-  [[nodiscard]] bool awaits_restart(Instant now) const {
+  [[nodiscard]] bool awaits_restart(Instant now) const override {
     return broken_ && now < stop_at_ && transfers_ != load_.transfers_max;
   }
 

@@ -260,5 +260,32 @@ def test_commit_beyond_the_end_is_named_before_it_skips_anything():
         says(lab.passes(acked=3)['report'], 'committed offset 4 of orders-0, whose end was 3')
 
 
+def test_commit_beyond_the_end_is_named_after_it_has_skipped_records():
+    with Lab() as lab:
+        shop, billing = lab.client(), lab.client('billing-1')
+        fill(shop, 1)
+        member = billing.join()
+        billing.fetch(0)
+        billing.commit(member, 3)
+        fill(shop, 3)
+        billing.fetch(3)
+        billing.commit(member, 4)
+        verdict = lab.judge()
+        has(verdict['counts'], skipped=2)
+        says(verdict['report'], 'committed offset 3 of orders-0, whose end was 1')
+
+
+@with_each((1, False), (2, True))
+def test_an_output_without_a_key_stands_for_one_input(case):
+    keyless, in_doubt = case
+    with Lab(*TOPICS) as lab:
+        shop = lab.client()
+        shop.produce(records(5))
+        shop.produce(records(3) + [(None, f'dead-{n}') for n in range(keyless)], topic='invoices')
+        verdict = lab.judge(expect=COPIED)
+        has(verdict, as_expected=False, expectation_failed=not in_doubt)
+        says(verdict['reasons'], 'outputs have no key' if in_doubt else '2 of 5 inputs have no')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

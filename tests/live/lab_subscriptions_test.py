@@ -92,5 +92,20 @@ def test_pattern_subscribes_to_the_topics_that_it_matches(case):
         has(verdict_with_unread_b(lab), verdict='pass', as_expected=passes)
 
 
+@with_each(('a', 'ab', 'inconclusive'), ('a', 'a', 'pass'), ('ab', 'ab', 'pass'))
+def test_a_commit_for_a_topic_without_a_subscription_leaves_skipped_in_doubt(case):
+    before, after, wanted = case
+    with Lab(*TOPICS) as lab:
+        lab.client().produce(records(3), topic='b')
+        member = Member(lab, 'x', before)
+        offsets = [{'Name': 'b', 'Partitions': [{'CommittedOffset': 2}]}]
+        member.hand.ask_coordinator('billing', 'OffsetCommit', 9, MemberId=member.id,
+                                    GenerationIdOrMemberEpoch=member.epoch, Topics=offsets)
+        member.heartbeat(list(after))
+        verdict = lab.judge(expect={'at most': {'skipped': 0}})
+        has(verdict, verdict=wanted)
+        same('while no member subscribed' in verdict['report'], before == 'a')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -125,6 +125,24 @@ def test_transactions_survive_other_faults():
     has(outcome['counts'], lost=0)
 
 
+def test_a_transactional_producer_fares_as_the_java_one():
+    """Transactions of 12 s outlast a timeout of 5 s; those of 1 s do not."""
+    check_often = {'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000}
+    cluster = {**CLUSTER, 'config': CLUSTER['config'] | check_often}
+    for duration in '1s', '12s':
+        sink = {**PRODUCER['producer'], 'transaction duration': duration,
+                'config': {'transaction.timeout.ms': 5000}}
+        changes = {'cluster': cluster, 'clients': [{'producer': sink}], 'faults': [],
+                   'phases': [{'chaos': '22s'}, {'heal': 'all'}, {'quiesce': '60s'}]}
+        predicted = run(**changes)['counts']
+        measured = run(*on_kafka(), '--clients', 'java', **changes)['counts']
+        same(measured['aborted records'] > 0, duration == '12s')
+        check('committed transactions' not in measured, 'a count that nobody observed')
+        for name, tolerance in ('aborted records', 90), ('acked', 20):
+            check(abs(predicted[name] - measured[name]) <= tolerance,
+                  f'{name}: {predicted[name]}, {measured[name]}')
+
+
 def test_internal_topics_have_the_scenarios_partitions():
     internal = [{'name': name, 'partitions': 2, 'replication.factor': 1}
                 for name in ('orders', '__consumer_offsets', '__transaction_state')]

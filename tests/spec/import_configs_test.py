@@ -37,8 +37,15 @@ class KafkaConfigs(unittest.TestCase):
     setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
     arguments, imported = import_test.Import.arguments, import_test.Import.imported
 
+    def test_a_transactional_id_makes_producers_transactional(self):
+        for line, wanted in (('transactional.id=pay-1', '100ms'), ('transactional.id=', None),
+                             ('spring.kafka.producer.transaction-id-prefix=pay-', '100ms')):
+            scenario = self.imported(CLEAN, clients=[f'{line}\n'])
+            self.assertEqual(scenario['clients'][0]['producer'].get('transaction duration'), wanted)
+            self.assertNotIn('pay-', str(scenario))
+
     def test_transactions_that_are_left_out_get_a_note(self):
-        for line, noted in (('transactional.id=pay-1', True), ('transactional.id=', False),
+        for line, noted in (('transactional.id=pay-1', False),
                             ('processing.guarantee=exactly_once_v2', True),
                             ('processing.guarantee=at_least_once', False)):
             self.imported(CLEAN, clients=[f'acks=all\n{line}\n'])

@@ -1,0 +1,79 @@
+#include "sim/experiments/rerun.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "sim/judge/judge.hpp"
+#include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/config.hpp"
+
+namespace logarium::run {
+
+scenario::Model with_changed_faults(scenario::Model model, const checkers::SettingChange& setting) {
+  for (scenario::Fault& fault : model.faults) {
+    auto* change = fault.action.as<scenario::faults::ConfigChange>();
+    if (change == nullptr) continue;
+    const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
+                          std::erase(change->deleted, setting.name) > 0;
+    if (!inherits && !change->config.contains(setting.name)) continue;
+    fault.optional = true;  // the new value may leave it nothing to change
+    scenario::ConfigValue& value = change->config[setting.name];
+    if (!value.text.empty() && value.text != setting.from) continue;
+    value = {};
+    value.text = setting.to;
+  }
+  return model;
+}
+
+std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
+                                 const RunOptions& options, const Finisher& finish) {
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, before.seed)), options);
+  if (finish && !finish(run)) return std::nullopt;
+  run.to_end();
+  Evidence evidence;
+  evidence.warm_up = before.impact.warm_up;
+  return judge(run, evidence);
+}
+
+void add_side_effects(const Outcome& before, const Outcome& after, Experiment& out,
+                      std::string_view measured) {
+  out.harmful = after.verdict != before.verdict &&
+                (before.verdict == Verdict::kPass || after.verdict == Verdict::kFail);
+  if (out.harmful) {
+    out.side_effects.push_back(
+        fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
+  }
+  const auto is_new_excess = [&before](const Reason& one) {
+    return !one.exceeded.empty() &&
+           std::ranges::count(before.reasons, one.exceeded, &Reason::exceeded) == 0;
+  };
+  if (const auto excess = std::ranges::find_if(after.reasons, is_new_excess);
+      !out.harmful && after.verdict != Verdict::kFail && after.expectation_failed &&
+      excess != after.reasons.end()) {
+    out.harmful = true;
+    out.side_effects.push_back(excess->what);
+  }
+  for (const Reason& one : after.reasons) {
+    const Result<scenario::CountName> name = scenario::parse_count_name(one.exceeded);
+    if (name && name.value().count->has(scenario::Count::kOfRecords) && !is_new_excess(one) &&
+        name.value().count->name != measured)
+      out.side_effects.push_back("still not as expected: " + one.what);
+  }
+  const auto compare = [&](const char* name, std::int64_t noise) {
+    if (!before.counts.contains(name) || !after.counts.contains(name)) return;
+    const std::int64_t from = before.counts.at(name), to = after.counts.at(name);
+    if (to > from + from / 2 + noise)
+      out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
+  };
+  for (const char* name :
+       {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
+    compare(name, 0);
+  compare("delivered twice", 10);
+  for (const char* name : {"seconds without acks", "seconds without reads",
+                           "seconds without commits", "seconds without offset commits"})
+    compare(name, 5);
+}
+
+}  // namespace logarium::run

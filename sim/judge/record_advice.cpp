@@ -1,0 +1,196 @@
+#include "sim/judge/record_advice.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "engine/base/printable.hpp"
+#include "engine/protocol/error_code.hpp"
+#include "sim/judge/producer_settings.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/scenario/config_names.hpp"
+
+namespace logarium::run {
+namespace {
+
+using history::Skip;
+
+std::int64_t skipped_for(const Records::Consumer& one, Skip why) {
+  return one.account.skipped_by[static_cast<std::size_t>(why)];
+}
+
+class RecordAdviser {
+ public:
+  RecordAdviser(Outcome& outcome, const Run& run)
+      : outcome_(outcome), run_(run), addresses_(scenario::client_addresses(run.plan().model)) {}
+
+  void add_retention(const Evidence& evidence) {
+    std::map<std::string, std::set<std::pair<std::string, std::int64_t>>> limits;  // by topic
+    for (const auto& [ref, all] : run_.retention().deletions) {
+      const auto partition = run_.history().partitions().find(ref);
+      if (partition == run_.history().partitions().end()) continue;
+      for (const auto& [reader, reading] : partition->second.readings) {
+        for (const auto& [from, to, why] : reading.jumps) {
+          for (const RetentionClues::Deletions& one : all) {
+            if (why == Skip::kOutOfRange && one.first_end <= to && one.last_end > from)
+              limits[partition->second.topic].emplace(one.setting, one.value);
+          }
+        }
+      }
+    }
+    for (const auto& [topic, settings] : limits) {
+      const auto has_skips = [&name = topic](const Records::Consumer& one) {
+        return one.account.topic == name && skipped_for(one, Skip::kOutOfRange) > 0;
+      };
+      if (!evidence.covers(topic) || std::ranges::none_of(outcome_.records.consumers, has_skips))
+        continue;
+      std::set<std::string> texts;
+      for (const auto& [name, value] : settings) {
+        texts.insert(fmt::format("{}={}", name, value));
+        const std::int64_t more = name.ends_with(".ms") ? beyond_run(value, 1) : 10 * value;
+        advise("skipped", "retention", {"topic:" + topic + ':', name, text(value), text(more)});
+      }
+      outcome_.remarks.push_back(
+          fmt::format("retention deleted records of {} before a consumer had read them ({})", topic,
+                      fmt::join(texts, ", ")));
+    }
+  }
+
+  void add_resets() {
+    std::set<std::string> notes;
+    for (const Records::Consumer& one : outcome_.records.consumers) {
+      if (skipped_for(one, Skip::kOffsetsExpired) > 0) {
+        advise_on_expiry("skipped");
+        notes.insert(
+            fmt::format("group {} skipped records of {}: its committed offsets had expired "
+                        "(offsets.retention.minutes), so auto.offset.reset moved it ahead",
+                        printable(one.reader.group), one.account.topic));
+      }
+      if (skipped_for(one, Skip::kNoCommittedOffset) == 0) continue;
+      for (const history::ClientId client : one.reader.clients)
+        advise_client("skipped", client, "auto.offset.reset", "latest", "earliest");
+    }
+    for (const auto& [where, why] : run_.clients().rereads()) {
+      const auto& [reader, ref] = where;
+      const history::Deliveries::Repeats& repeats =
+          run_.history().reading(reader, ref)->deliveries.repeats();
+      if (repeats.after_change + repeats.without_change == 0) continue;
+      if (why == Skip::kOffsetsExpired) advise_on_expiry("delivered twice");
+      notes.insert(fmt::format(
+          "records of {} were delivered twice to group {}: its committed offsets {}, so "
+          "auto.offset.reset moved it back",
+          topic_name(outcome_, ref.topic), printable(run_.history().readers()[reader].group),
+          why == Skip::kOffsetsExpired   ? "had expired (offsets.retention.minutes)"
+          : why == Skip::kOffsetsDeleted ? "had been deleted"
+                                         : "had been lost with records of __consumer_offsets"));
+    }
+    outcome_.remarks.insert(outcome_.remarks.end(), notes.begin(), notes.end());
+  }
+
+  void add_missed_deletions() {
+    const std::int64_t missed = run_.suite().findings().missed_deletions();
+    if (missed == 0) return;
+    const scenario::Model& model = run_.plan().model;
+    const std::string name = "delete.retention.ms";
+    const std::int64_t shared = scenario::config_number(
+        model.cluster.config, "log.cleaner.delete.retention.ms",
+        scenario::config_number(model.cluster.config, scenario::ConfigKind::kTopic, name));
+    for (const scenario::Topic& topic : model.topics) {
+      const std::int64_t value = scenario::config_number(topic.config, name, shared);
+      if (topic.implied || milliseconds(value) >= outcome_.simulated) continue;
+      advise("missed deletions", name,
+             {"topic:" + topic.name + ':', name, text(value), text(beyond_run(value, 1))});
+    }
+    outcome_.remarks.push_back(
+        fmt::format("missed deletions: {}; consumers keep the values of keys whose tombstones "
+                    "compaction removed before they were read (delete.retention.ms)",
+                    missed * outcome_.sample));
+  }
+
+  // A batch that is out of sequence stays so, however long its producer tries.
+  void add_timeouts() {
+    constexpr auto kTimedOut = static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut);
+    const auto& clients = run_.driver().roster().client_of;
+    Duration longest;
+    std::set<history::ClientId> hopeless;
+    for (const Impact::Wait& wait : outcome_.impact.unacknowledged) {
+      longest = std::max(longest, wait.total);
+      if (wait.reasons.front().cause.why == Why::kOutOfSequence) hopeless.insert(wait.id);
+    }
+    const std::int64_t enough_ms = 2000 * (longest.whole_ms() / 1000 + 1);
+    for (const auto& [name, sent, stored] : outcome_.records.producers) {
+      if (!sent.errors.contains(kTimedOut) || hopeless.contains(sent.client) ||
+          !clients.contains(NodeIndex(sent.client)))
+        continue;
+      const ProducerConfig config =
+          config_of(run_.plan().model.clients[clients.at(NodeIndex(sent.client))]);
+      const auto raise = [&, id = sent.client](const char* setting, std::int64_t value) {
+        if (value < longest.whole_ms() + history::kStall.whole_ms())
+          advise_client("failed", id, setting, text(value), text(enough_ms));
+      };
+      raise("delivery.timeout.ms", config.delivery_timeout_ms);
+      if (sent.blocked > 0) raise("max.block.ms", config.max_block_ms);
+    }
+  }
+
+ private:
+  static std::string text(std::int64_t value) { return std::to_string(value); }
+
+  // Ten times the value, and no less than twice the run, in whole minutes.
+  [[nodiscard]] std::int64_t beyond_run(std::int64_t value, std::int64_t unit_ms) const {
+    constexpr std::int64_t kMinuteMs = 60'000;
+    return std::max(10 * value,
+                    (2 * outcome_.simulated.whole_ms() / kMinuteMs + 1) * kMinuteMs / unit_ms);
+  }
+
+  // Changes with one count and `reason` are tried together.
+  void advise(const std::string& count, const std::string& reason, checkers::SettingChange change) {
+    std::vector<RecordAdvice>& all = outcome_.record_advice;
+    const auto [place, fresh] = places_.try_emplace({count, reason}, all.size());
+    if (fresh) all.push_back({count, {}});
+    std::vector<checkers::SettingChange>& changes = all[place->second].changes;
+    const auto is_same = [&change](const checkers::SettingChange& one) {
+      return one.scope == change.scope && one.name == change.name;
+    };
+    if (std::ranges::none_of(changes, is_same)) changes.push_back(std::move(change));
+  }
+
+  void advise_client(const std::string& count, history::ClientId client, std::string name,
+                     std::string from, std::string to) {
+    const auto& clients = run_.driver().roster().client_of;
+    const auto entry = clients.find(NodeIndex(client));
+    if (entry == clients.end()) return;
+    advise(count, "client",
+           {"client:" + addresses_[entry->second] + ':', std::move(name), std::move(from),
+            std::move(to)});
+  }
+
+  void advise_on_expiry(const std::string& count) {
+    const std::string name = "offsets.retention.minutes";
+    const std::int64_t minutes = scenario::config_number(run_.plan().model.cluster.config,
+                                                         scenario::ConfigKind::kServer, name);
+    advise(count, name, {"broker:", name, text(minutes), text(beyond_run(minutes, 60'000))});
+  }
+
+  Outcome& outcome_;
+  const Run& run_;
+  std::vector<std::string> addresses_;
+  std::map<std::pair<std::string, std::string>, std::size_t> places_;  // in `record_advice`
+};
+
+}  // namespace
+
+void add_record_advice(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  RecordAdviser adviser(outcome, run);
+  adviser.add_retention(evidence);
+  adviser.add_resets();
+  adviser.add_missed_deletions();
+  adviser.add_timeouts();
+}
+
+}  // namespace logarium::run

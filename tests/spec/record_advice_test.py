@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""`run --explain` on skipped, repeated and failed records, on quotas and on throttles. Finds the
+program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import Case, call, member, producer, run
+
+EXPIRY = {'config': {'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': '5s'}}
+AWAY = [{'at': '20s', 'for': '100s', 'leave': 'members(g)'}]
+SLOW = producer(rate='10/s')
+
+
+class Records(Case):
+    def cured(self, result, count, setting, least):
+        (one,) = result['record_experiments']
+        self.assertEqual((one['count'], one['after'], one['problem']), (count, 0, ''), one)
+        self.assertEqual(one['before'], result['counts'][count])
+        self.assertGreaterEqual(one['before'], least)
+        self.assertIn(setting, one['set'][0])
+
+    def test_expired_offsets(self):
+        for start, count, least in ('latest', 'skipped', 1000), ('earliest', 'delivered twice', 190):
+            result = run('--explain', cluster=EXPIRY, duration='170s', faults=AWAY,
+                         clients=[SLOW, member(**{'from': start})])
+            self.cured(result, count, 'offsets.retention.minutes=10', least)
+            self.assertIn('(offsets.retention.minutes)', str(result['remarks']))
+
+    def test_retention_that_overtakes_a_group(self):
+        cluster = {'config': {'log.retention.check.interval.ms': '1s',
+                              'log.initial.task.delay.ms': '1s'}}
+        for name, value in ('retention.ms', '10s'), ('retention.bytes', 30_000):
+            topic = {'name': 't', 'config': {name: value, 'segment.ms': '2s'}}
+            result = run('--explain', cluster=cluster, topics=[topic], duration='170s',
+                         faults=AWAY, clients=[SLOW, member()])
+            self.cured(result, 'skipped', f'topic:t:{name}=', 700)
+
+    def test_a_setting_that_only_shortens_the_wait_is_no_cure_for_skips(self):
+        writer = producer(rate='200/s', keys={'uniform': [0, 99]},
+                          config={'metadata.max.age.ms': '1s'})
+        reader = member(config={'metadata.max.age.ms': '60s'}, **{'from': 'latest'})
+        result = run('--explain', duration='100s', clients=[writer, reader],
+                     faults=[{'at': '22s', 'add partitions': {'topic': 't', 'partitions': 2}}],
+                     expect={'at most': {'skipped': 0}})
+        self.cured(result, 'skipped', 'auto.offset.reset=earliest', 3000)
+        (other,) = result['experiments']
+        self.assertIn('still not as expected: expected at most 0 skipped', other['side_effects'][0])
+
+    def test_sends_that_expire_in_an_outage(self):
+        config = {'delivery.timeout.ms': '3s', 'request.timeout.ms': '2s'}
+        result = run('--explain', clients=[producer(rate='10/s', config=config)], duration='60s',
+                     faults=[{'at': '5s', 'for': '20s', 'crash': 'brokers'}])
+        self.cured(result, 'failed', 'delivery.timeout.ms=', 160)
+        self.assertNotIn('gave_up', result['availability']['without_writes'][0])
+
+    def test_a_healthy_run_has_nothing_to_try(self):
+        result = run('--explain', clients=[SLOW, member()], duration='30s')
+        self.assertEqual(result['record_experiments'], [])
+
+
+class Waits(Case):
+    def tried(self, result, setting):
+        return next(one for one in result['experiments'] if one['setting'] == setting)
+
+    def test_a_quota_is_tried_at_ten_times_its_rate(self):
+        quota = {'client.id': 'producer-1', 'producer_byte_rate': '20KB/s'}
+        result = run('--explain', duration='50s', faults=[{'at': '1s', 'set quota': quota}],
+                     clients=[producer(rate='100/s', **{'value size': '1KB'})])
+        one = self.tried(result, 'producer_byte_rate')
+        self.assertEqual((one['from'], one['to'], one['after_s']), ('20000', '200000', 0), one)
+
+    def test_a_leftover_throttle_is_tried_and_named_as_the_cause_of_no_convergence(self):
+        topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}
+        faults = [{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}},
+                  {'at': '5s', 'stop': 'broker(3)', 'for': '30s'},
+                  {'at': '60s', 'stop': 'broker(2)', 'for': '20s'}]
+        result = run('--explain', topics=[topic], duration='110s', faults=faults,
+                     clients=[producer(rate='40/s', **{'value size': '10KB'})])
+        one = self.tried(result, '*.replication.throttled.rate')
+        self.assertLess(one['after_s'], one['before_s'] / 3)
+        self.assertIn('replication is throttled', result['reasons'][0])
+
+    def test_a_commit_for_a_deleted_partition_holds_up_the_rebalance(self):
+        result = run('--explain', cluster={'config': {'auto.create.topics.enable': True}},
+                     topics=[{'name': 't', 'partitions': 3}], duration='60s',
+                     clients=[producer(rate='10/s', keys={'uniform': [0, 99]}), member()],
+                     faults=[{'at': '22s', 'delete topic': 't'}])
+        self.assertAlmostEqual(self.tried(result, 'max.poll.interval.ms')['after_s'], 50, delta=2)
+
+    def test_a_producer_that_never_recovers_is_marked(self):
+        text = call(['run'], {
+            'clients': [producer(rate='2/s', config={'metadata.recovery.strategy': 'none'})],
+            'duration': '50s', 'faults': [{'at': '20s', 'new address': 'brokers'}]}).stdout
+        self.assertIn('; no later write succeeded', text)
+        self.assertIn('metadata.recovery.strategy=none', text)
+
+    def test_a_limit_on_read_stalls_says_that_it_leaves_out_a_group_that_left(self):
+        for faults, noted in (AWAY, True), ([], False):
+            result = run(clients=[SLOW, member()], duration='150s', faults=faults,
+                         expect={'at most': {'seconds without reads': 5}})
+            self.assertEqual('in which no consumer ran' in str(result['remarks']), noted)
+
+
+if __name__ == '__main__':
+    unittest.main()
