@@ -10,12 +10,11 @@ namespace {
 
 constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kLostRecords, "lost-records",
-              "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 T6 L7 L8 K1 K3 K4 K7 K9",
+              "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 L7 L8 K1 K3 K4 K7 K9",
               "A new leader lacks records that its predecessor wrote. R3 and R4 judge that loss.",
               "The offsets that the old leader wrote, and the transactions and compacted keys with "
               "records there. Of new transactions at those offsets, each producer's first. For G6, "
-              "T5 and K7, readers that started before the loss. For T6, the markers that the new "
-              "leader brings, after one that was removed.",
+              "T5 and K7, readers that started before the loss.",
               "scenarios/loss/unclean-election.json"},
     ExcuseRow{Excuse::kAcksOne, "acks-one", "K1",
               "A record that was acknowledged with acks=1 was never committed. R3 reports it.",

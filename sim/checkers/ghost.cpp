@@ -14,6 +14,23 @@ bool holds_all_of(const ReplicaState& leader, const ReplicaState& replica) {
   return own && own->chain == last.chain;
 }
 
+// From where on a leader's log has other records than those that the ghost remembers below its
+// start, which agrees() does not compare; 0 if the first ones that both have differ already.
+std::optional<Offset> differs_in_removed(const PartitionState& state, const ReplicaState& leader) {
+  bool first = true;
+  for (std::size_t i = entries_below(leader.entries, leader.log_start); i < leader.entries.size();
+       ++i) {
+    const LogEntry own = leader.entries[i];
+    if (own.base >= state.ghost_start) break;
+    const std::size_t place = entry_at(state.ghost, own.base);
+    if (place == state.ghost.size()) continue;
+    if (state.ghost[place].leader_epoch != own.leader_epoch)
+      return first ? Offset(0) : state.ghost[place].base;
+    first = false;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 // Takes what the leader has below its high watermark into the ghost.
@@ -79,7 +96,9 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
   const Offset end = state.ghost.empty() ? state.ghost_start : state.ghost.back().next;
   const LeaderEpoch last_cut =
       state.cuts.empty() ? LeaderEpoch(-1) : state.cuts.back().leader_epoch;
-  if (state.agrees(leader, end) && leader.log_end >= state.ghost_end) {
+  const std::optional<Offset> differs =
+      state.replaced_from_outside(last_cut) ? differs_in_removed(state, leader) : std::nullopt;
+  if (!differs && state.agrees(leader, end) && leader.log_end >= state.ghost_end) {
     // An outsider that lacks nothing: its predecessor may not have heard of it, commit on and serve
     // what nobody else has. Truncations will tell how far that went.
     if (state.replaced_from_outside(last_cut)) {
@@ -101,7 +120,8 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
     }
     return;
   }
-  const Offset agreed = state.agreement(leader);  // where the ghost starts if it has nothing of it
+  // Where the ghost starts if it has nothing of it.
+  const Offset agreed = differs ? *differs : state.agreement(leader);
   const Offset from = std::max(agreed, state.ghost_start);
   const Offset on = std::min(from, leader.log_end);  // where its log goes on
   // An outsider may hold other records than those that were committed and then removed.

@@ -451,18 +451,23 @@ class Compaction final : public CheckerOf<Compaction> {
     return values;
   }
   // A replica may have removed a key's older values in favour of a record that was lost later, or
-  // whose commit marker was.
-  Values without_lost(Values values, const ClusterState& state,
+  // whose commit marker was. It may also have removed a record whose abort marker was lost.
+  Values without_lost(Values values, const Values& of_leader, const ClusterState& state,
                       const PartitionState& partition) const {
     const auto is_lost = [&](Offset offset) {
       return partition.rewritten(offset) ||
-             (!partition.cuts.empty() && state.transactions().outcome_at(partition, offset) ==
-                                             note::TransactionOutcome::kAborted);
+             (!partition.cuts.empty() &&
+              (state.transactions().outcome_at(partition, offset) ==
+                   note::TransactionOutcome::kAborted ||
+               state.transactions().damage(partition, offset) == Excuse::kLostRecords));
     };
     if (const auto met = versions_.find(partition.ref); met != versions_.end()) {
       for (const Version& one : met->second.all) {
         if (is_lost(one.offset)) values.erase(one.key);
       }
+    }
+    for (const auto& [key, value] : of_leader) {
+      if (is_lost(value.first)) values.erase(key);
     }
     return without_deleted(std::move(values), partition.ref);
   }
@@ -488,8 +493,8 @@ class Compaction final : public CheckerOf<Compaction> {
       const bool missed =
           without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);
       if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
-      const bool lost =
-          without_lost(own, state, partition) == without_lost(of_leader, state, partition);
+      const bool lost = without_lost(own, of_leader, state, partition) ==
+                        without_lost(of_leader, of_leader, state, partition);
       if (lost && findings.excuse(kCompaction, Excuse::kLostRecords, scope)) continue;
       const std::uint64_t key = first_difference(of_leader, own);
       report(findings, moment_of(moment, replica.node),

@@ -173,15 +173,6 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
       const LedgerBatch next = following.extract(stored.producer).mapped();
       const LedgerBatch before = std::exchange(newest[stored.producer], stored);
       if (before.coordinator_epoch <= stored.coordinator_epoch) continue;
-      // After two unclean elections, the removed part of the log may be from another history.
-      const auto joins = [&](const GhostCut& cut) {
-        return before.next <= cut.anew && cut.anew <= stored.base && !cut.took_nothing() &&
-               stored.committed.event == cut.event;
-      };
-      if (before.next <= partition.ghost_start && std::ranges::any_of(partition.cuts, joins) &&
-          c.findings.excuse(kRisingEpochs, Excuse::kLostRecords,
-                            {stored.committed.event, partition.ref, stored.base}))
-        continue;
       if (before.is_marker() && expired_between(c, partition, before, next) &&
           c.findings.excuse(kRisingEpochs, Excuse::kExpiredProducer,
                             {stored.committed.event, partition.ref, stored.base}))

@@ -465,10 +465,13 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
 
 std::string_view cost_of(const Trial& trial) {
   const std::string& name = trial.setting;
-  if (name == "delivery.timeout.ms") return "records then fail sooner";
-  if (name.ends_with("timeout.ms") || name == "replica.lag.time.max.ms")
-    return "a short pause then counts as a failure";
-  return run::risk_of(name);
+  if (!name.ends_with("timeout.ms") && name != "replica.lag.time.max.ms") return run::risk_of(name);
+  if (std::stoll(trial.to) > std::stoll(trial.from))
+    return name.starts_with("transaction.")
+               ? "a dead producer then blocks read_committed consumers for longer"
+               : "";
+  return name == "delivery.timeout.ms" ? "records then fail sooner"
+                                       : "a short pause then counts as a failure";
 }
 
 }  // namespace logarium::drill

@@ -266,6 +266,17 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
   return outcome;
 }
 
+std::int64_t aborted_by_producers(const scenario::Model& model, const run::Outcome& outcome) {
+  std::set<std::string> names;
+  for (const auto& [index, name] : scenario::client_nodes(model)) {
+    if (scenario::transaction_duration_of(model.clients[index])) names.insert(name);
+  }
+  std::int64_t sum = 0;
+  for (const run::Records::Producer& one : outcome.records.producers)
+    sum += names.contains(one.client) ? one.stored.aborted : 0;
+  return sum;
+}
+
 }  // namespace
 
 std::int64_t ClientImpact::longest_ms() const {
@@ -280,6 +291,8 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
   out.errors = run::failed_sends(outcome);
+  // Copiers and transfers do the work of an aborted transaction again.
+  outcome.counts["aborted records"] = aborted_by_producers(model, outcome);
   using Names = std::span<const char* const>;
   for (const Names names : {Names(kMissed), Names(kDisordered)}) {
     for (const char* name : names) {

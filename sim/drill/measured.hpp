@@ -46,8 +46,8 @@ struct Trial {
 };
 
 // Counts of records that an application missed, and of those that it gets twice or late.
-inline constexpr std::array kMissed = {"not stored", "skipped", "never processed", "inputs lost",
-                                       "missed deletions"};
+inline constexpr std::array kMissed = {"not stored",  "skipped",          "never processed",
+                                       "inputs lost", "missed deletions", "aborted records"};
 inline constexpr std::array kDisordered = {"stored twice", "reordered", "delivered twice",
                                            "inputs doubled"};
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdlib>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/group/coordinator.hpp"
@@ -294,18 +295,18 @@ scenario::Number* limit_in(scenario::Fault& fault, std::string_view name) {
 // Faults set these limits, and each now sets ten times as much. Empty if none sets this one.
 std::optional<Experiment> raise_limit(scenario::Model& model, std::string_view name) {
   constexpr std::int64_t kFactor = 10;
-  std::int64_t least = 0;
+  std::set<std::int64_t> values;
   for (scenario::Fault& fault : model.faults) {
     scenario::Number* limit = limit_in(fault, name);
     if (limit == nullptr || limit->greatest() == 0) continue;
-    if (least == 0 || limit->greatest() < least) least = limit->greatest();
+    values.insert({limit->least(), limit->greatest()});
     *limit = scenario::Number::constant(kFactor * limit->greatest());
   }
-  if (least == 0) return std::nullopt;
+  if (values.empty()) return std::nullopt;
   Experiment out;
   out.setting = name;
-  out.from = std::to_string(least);
-  out.to = std::to_string(kFactor * least);
+  out.from = values.size() == 1 ? std::to_string(*values.begin()) : "several";
+  out.to = values.size() == 1 ? std::to_string(kFactor * *values.begin()) : "ten times each";
   return out;
 }
 
@@ -331,26 +332,26 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     }
   }
   std::vector<Experiment> out;
-  for (const auto& [name, claim] : limits) {
-    scenario::Model changed = model;
-    std::optional<Experiment> raised = raise_limit(changed, name);
-    if (!raised) continue;
-    raised = measure_wait(*raised, model, changed, outcome, options, finish, claim);
-    if (!raised) return out;
-    out.push_back(*std::move(raised));
-  }
   for (const auto& [setting, claim] : claims) {
     const Advice& advice = claim.reason->cause.advice;
     auto other = experiment(model, outcome, options, finish, claim, advice.other);
-    if (!other) break;
+    if (!other) return out;
     out.push_back(*std::move(other));
     // A timeout that cannot be made short enough may still make the wait longer.
     if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value ||
         advice.scope == Advice::Scope::kGroup)
       continue;
     auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
-    if (!longer) break;
+    if (!longer) return out;
     if (longer->effect) out.push_back(*std::move(longer));
+  }
+  for (const auto& [name, claim] : limits) {
+    scenario::Model changed = model;
+    std::optional<Experiment> raised = raise_limit(changed, name);
+    if (!raised) continue;
+    raised = measure_wait(*raised, model, changed, outcome, options, finish, claim);
+    if (!raised) break;
+    out.push_back(*std::move(raised));
   }
   return out;
 }

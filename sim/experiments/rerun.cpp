@@ -71,6 +71,7 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
        {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
     compare(name, 0);
   compare("delivered twice", 10);
+  compare("aborted records", 10);
   for (const char* name : {"seconds without acks", "seconds without reads",
                            "seconds without commits", "seconds without offset commits"})
     compare(name, 5);

@@ -51,6 +51,7 @@ class Counter {
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
   [[nodiscard]] Evidence::DoubtfulRetries doubtful_retries(const Filter& filter) const;
   [[nodiscard]] std::int64_t doubt_of_delivery(const scenario::CountName& name) const;
+  [[nodiscard]] std::int64_t doubt_of_latency(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_replication(const scenario::CountName& name) const;
   [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;
   // Whether it is a simulated client that commits offsets of the filter's readers in transactions.

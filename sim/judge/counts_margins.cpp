@@ -119,6 +119,19 @@ std::int64_t Counter::doubt_of_delivery(const scenario::CountName& name) const {
   return std::max<std::int64_t>(counts["longest unread"] - counts[count], 0);
 }
 
+std::int64_t Counter::doubt_of_latency(const scenario::CountName& name) const {
+  Duration longest;
+  for (const auto* doubts : {&evidence_.doubtful_latencies, &evidence_.doubtful_percentiles}) {
+    for (const auto& [id, wait] : *doubts) {
+      const history::Writer& writer = run_.history().writers()[id];
+      if (has_topic(name, writer.topic) && has_client(name, writer.client))
+        longest = std::max(longest, wait);
+    }
+    if (name.count->name.starts_with("longest")) break;
+  }
+  return longest.whole_ms();
+}
+
 std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
     return whole_seconds(doubt_of_writes(name));
@@ -126,23 +139,13 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     return unread_outputs(name);
   if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
-  if (name.count->name.ends_with("end-to-end latency")) return doubt_of_delivery(name);
+  if (name.count->name.ends_with("end-to-end latency"))
+    return doubt_of_delivery(name) + doubt_of_latency(name);
   if (name.count->name == "seconds without replication") return doubt_of_replication(name);
   if (name.count->name == "throttled responses")
     return static_cast<std::int64_t>(run_.hindrances().throttled_silently());
+  if (name.count->name.ends_with("write latency")) return doubt_of_latency(name);
   if (!evidence_.real_clients) return 0;
-  if (name.count->name.ends_with("write latency")) {
-    Duration longest;
-    for (const auto* doubts : {&evidence_.doubtful_latencies, &evidence_.doubtful_percentiles}) {
-      for (const auto& [id, wait] : *doubts) {
-        const history::Writer& writer = run_.history().writers()[id];
-        if (has_topic(name, writer.topic) && has_client(name, writer.client))
-          longest = std::max(longest, wait);
-      }
-      if (name.count->name.starts_with("longest")) break;
-    }
-    return longest.whole_ms();
-  }
   if (name.count->name == "longest unread") return doubt_of_reads(name).whole_ms();
   if (name.count->name.ends_with("without reads")) {
     const Duration longest = doubt_of_reads(name);

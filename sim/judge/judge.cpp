@@ -429,6 +429,7 @@ Outcome judge(const Run& run, const Evidence& given) {
   ENSURE(run.over());
   Evidence evidence = given;
   add_late_positions(run, evidence);
+  add_held_records(run, evidence);
   const scenario::Plan& plan = run.plan();
   Outcome outcome;
   outcome.lab = evidence.lab;

@@ -10,10 +10,12 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/judge/producer_settings.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
 namespace {
@@ -116,13 +118,12 @@ class RecordAdviser {
   void add_timeouts() {
     constexpr auto kTimedOut = static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut);
     const auto& clients = run_.driver().roster().client_of;
-    Duration longest;
     std::set<history::ClientId> hopeless;
     for (const Impact::Wait& wait : outcome_.impact.unacknowledged) {
-      longest = std::max(longest, wait.total);
       if (wait.reasons.front().cause.why == Why::kOutOfSequence) hopeless.insert(wait.id);
     }
-    const std::int64_t enough_ms = 2000 * (longest.whole_ms() / 1000 + 1);
+    // The timeout has ended the waits, so they do not show how long the outage was.
+    const std::int64_t enough_ms = 1000 * (outcome_.simulated.whole_ms() / 1000 + 1);
     for (const auto& [name, sent, stored] : outcome_.records.producers) {
       if (!sent.errors.contains(kTimedOut) || hopeless.contains(sent.client) ||
           !clients.contains(NodeIndex(sent.client)))
@@ -130,12 +131,45 @@ class RecordAdviser {
       const ProducerConfig config =
           config_of(run_.plan().model.clients[clients.at(NodeIndex(sent.client))]);
       const auto raise = [&, id = sent.client](const char* setting, std::int64_t value) {
-        if (value < longest.whole_ms() + history::kStall.whole_ms())
-          advise_client("failed", id, setting, text(value), text(enough_ms));
+        if (value < enough_ms) advise_client("failed", id, setting, text(value), text(enough_ms));
       };
       raise("delivery.timeout.ms", config.delivery_timeout_ms);
       if (sent.blocked > 0) raise("max.block.ms", config.max_block_ms);
     }
+  }
+
+  // Copiers and transfers do the work of an aborted transaction again; a producer does not.
+  void add_long_transactions() {
+    const std::string limit = "transaction.max.timeout.ms";
+    const scenario::Model& model = run_.plan().model;
+    Duration longest;
+    std::int64_t count = 0, timeout_ms = 0;
+    std::map<history::ClientId, std::int64_t> timeouts;
+    for (const auto& [node, index] : run_.driver().roster().client_of) {
+      if (!scenario::transaction_duration_of(model.clients[index])) continue;
+      std::optional<std::int64_t> own;
+      for (const auto& op : run_.world().application(node)->transaction_history()->ended()) {
+        if (op.error == protocol::ErrorCode::kNone) continue;
+        if (!own) own = config_of(model.clients[index]).transaction_timeout_ms;
+        if (op.ended - op.began <= milliseconds(*own)) continue;
+        ++count;
+        timeouts[node.value()] = *own;
+        if (op.ended - op.began > longest) longest = op.ended - op.began, timeout_ms = *own;
+      }
+    }
+    if (count == 0 || outcome_.counts.at("aborted records") == 0) return;
+    outcome_.remarks.push_back(
+        fmt::format("{} of the transactions that failed had outlasted transaction.timeout.ms={}; "
+                    "the longest took {} s",
+                    count, timeout_ms, in_seconds(longest, 1)));
+    const std::int64_t enough_ms = beyond_run(0, 1);
+    for (const auto& [client, own] : timeouts)
+      advise_client("aborted records", client, "transaction.timeout.ms", text(own),
+                    text(enough_ms));
+    const std::int64_t most =
+        scenario::config_number(model.cluster.config, scenario::ConfigKind::kServer, limit);
+    if (most < enough_ms)
+      advise("aborted records", "client", {"broker:", limit, text(most), text(enough_ms)});
   }
 
  private:
@@ -191,6 +225,7 @@ void add_record_advice(Outcome& outcome, const Run& run, const Evidence& evidenc
   adviser.add_resets();
   adviser.add_missed_deletions();
   adviser.add_timeouts();
+  adviser.add_long_transactions();
 }
 
 }  // namespace logarium::run

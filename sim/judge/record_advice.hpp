@@ -1,6 +1,6 @@
 #pragma once
-// The settings behind records that were skipped, delivered twice or failed, and behind missed
-// deletions. Those behind lost records are in sim/outcome/loss_remedies.hpp.
+// The settings behind records that were skipped, delivered twice, failed or aborted, and behind
+// missed deletions. Those behind lost records are in sim/outcome/loss_remedies.hpp.
 
 #include "sim/impact/evidence.hpp"
 #include "sim/outcome/outcome.hpp"

@@ -8,6 +8,7 @@
 #include "engine/base/time_text.hpp"
 #include "sim/judge/counts.hpp"
 #include "sim/run/run.hpp"
+#include "sim/workload/transactional_producer.hpp"
 
 namespace logarium::run {
 namespace {
@@ -90,6 +91,31 @@ std::int64_t Counter::uncounted(const scenario::CountName& name) const {
       records += one.records;
   }
   return records;
+}
+
+void add_held_records(const Run& run, Evidence& evidence) {
+  std::pair<Duration, NodeIndex> longest;
+  std::vector<NodeIndex> given_up;
+  for (history::WriterId id = 0; id < run.history().writers().size(); ++id) {
+    const NodeIndex node(run.history().writers()[id].client);
+    const auto* own =
+        dynamic_cast<const workload::TransactionalProducer*>(run.world().application(node));
+    if (own == nullptr) continue;
+    if (own->has_given_up()) given_up.push_back(node);
+    if (own->longest_held() <= history::kStall) continue;
+    evidence.doubtful_latencies[id] = own->longest_held();
+    longest = std::max(longest, {own->longest_held(), node});
+  }
+  if (longest.first.ns > 0) {
+    evidence.remarks.push_back(
+        fmt::format("{} sent records up to {} s after they were due; latencies count from the send",
+                    run.world().name(longest.second), in_seconds(longest.first, 1)));
+  }
+  if (given_up.empty()) return;
+  evidence.remarks.push_back(fmt::format(
+      "{}{} did not send all records, because its producer was fenced or could not initialise",
+      run.world().name(given_up.front()),
+      given_up.size() == 1 ? "" : fmt::format(" (and {} more)", given_up.size() - 1)));
 }
 
 }  // namespace logarium::run

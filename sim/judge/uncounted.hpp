@@ -11,4 +11,8 @@ class Run;
 // with a note. They count as before its start, and are in doubt for a limit on `skipped`.
 void add_late_positions(const Run& run, Evidence& evidence);
 
+// Adds for how long transactional producers held records that were due, with a note. That time is
+// in doubt for limits on latency.
+void add_held_records(const Run& run, Evidence& evidence);
+
 }  // namespace logarium::run

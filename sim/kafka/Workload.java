@@ -96,7 +96,8 @@ public class Workload implements Runnable {
   private void produce() {
     Sender sender = new Sender();
     if (work.containsKey("transaction")) {
-      while (sender.hasLoad()) sender.sendInTransactions();
+      do sender.sendInTransactions();
+      while (sender.hasRecords() && System.nanoTime() - begin < number("stop"));
     } else {
       try (Producer<byte[], byte[]> producer = newProducer()) {
         while (sender.hasRecords()) sender.send(producer);
@@ -120,10 +121,6 @@ public class Workload implements Runnable {
 
     boolean hasRecords() {
       return next < number("stop") && sent < number("records") && !stopping;
-    }
-
-    boolean hasLoad() {
-      return hasRecords() && System.nanoTime() - begin < number("stop");
     }
 
     void send(Producer<byte[], byte[]> producer) {
@@ -153,7 +150,7 @@ public class Workload implements Runnable {
       Producer<byte[], byte[]> producer = newProducer();
       try {
         producer.initTransactions();
-        while (hasLoad()) transact(producer);
+        while (hasRecords()) transact(producer);
       } catch (KafkaException | IllegalStateException failure) {
         System.err.println("transaction failed: " + failure);
         boolean fenced = failure instanceof ProducerFencedException

@@ -255,7 +255,7 @@ void WireReads::store(const Commit& commit) {
   const auto& [client, group, ref, asked, end, by_member, maybe_tool, chosen] = commit;
   const history::ReaderId reader = chosen ? *chosen : committer(commit);
   const Offset offset = std::min({asked, end, history().partitions().at(ref).end});
-  if (by_member && is_foreign(reader, ref))
+  if (by_member && offset > Offset(0) && is_foreign(reader, ref))
     foreign_.try_emplace({group, ref}, EarlyCommit{client.value(), reader, end, offset});
   begin_without_fetch(reader, ref, offset);
   continue_group(reader, ref, offset);

@@ -11,6 +11,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/transaction_history.hpp"
 #include "sim/workload/transfers_application.hpp"
@@ -54,6 +55,26 @@ Advice sooner_abort(std::int64_t timeout_ms, std::int64_t interval_ms, std::int6
     return timeout;
   return shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
                  Advice::Scope::kBroker, interval_ms, 1000);
+}
+
+// A timeout below the producer's own "transaction duration" would abort all its work.
+Advice within_reason(const Scene& scene, NodeIndex producer, Advice advice) {
+  const auto& clients = scene.driver.roster().client_of;
+  if (advice.scope != Advice::Scope::kClient || !clients.contains(producer)) return advice;
+  const auto duration =
+      scenario::transaction_duration_of(scene.driver.plan().model.clients[clients.at(producer)]);
+  if (!duration || advice.other > advice.value) return advice;
+  advice.other = std::max(advice.other, Duration{duration->greatest()}.whole_ms() * 3 / 2);
+  return advice.other < advice.value ? advice : Advice{};
+}
+
+Cause expired_id(const BrokerConfig& coordinator) {
+  const std::int64_t idle_ms = coordinator.transactional_id_expiration_ms;
+  return {.why = Why::kRefused,
+          .advice = {"transactional.id.expiration.ms", Advice::Scope::kBroker, idle_ms,
+                     std::min<std::int64_t>(100 * idle_ms, INT32_MAX)},
+          .error = protocol::ErrorCode::kInvalidProducerIdMapping,
+          .detail = "the transactional id was idle for transactional.id.expiration.ms"};
 }
 
 // Whether another simulated client has its transactional id, and if given, this as its last error.
@@ -307,8 +328,7 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   if (refusal.error == ErrorCode::kInvalidProducerIdMapping &&
       clues_.expired_ids.contains(transaction_ref(made.transactional_id())) &&
       !clues_.injected_errors.contains({producer, refusal.error})) {
-    refusal.detail = "the transactional id was idle for transactional.id.expiration.ms";
-    return refusal;
+    return expired_id(coordinator_config(txn::kStateTopic, made.transactional_id()));
   }
   for (const history::Writer& writer : history_.writers()) {
     if (refusal.error != ErrorCode::kMessageTooLarge || writer.client != producer.value()) continue;
@@ -415,8 +435,10 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
     // A producer that runs may still end the transaction itself.
     if (!late &&
         (gone || root.why == Why::kPartitioned || (is_unanswered(root) && overdue.ns >= 0)))
-      cause.advice = sooner_abort(producer.transaction_timeout_ms, interval,
-                                  checked_age_ms(shard_at(scene_.world, from, state), id), overdue);
+      cause.advice = within_reason(
+          scene_, producer.node,
+          sooner_abort(producer.transaction_timeout_ms, interval,
+                       checked_age_ms(shard_at(scene_.world, from, state), id), overdue));
   }
   if (has_root && cause.advice.setting.empty()) return in_step(root, Cause::Step::kTransaction);
   // No timeout ends a transaction that its coordinator does not know.

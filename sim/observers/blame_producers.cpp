@@ -188,14 +188,15 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
     error = waiters.at(id).last_error;
   if (error == 0)
     return cause.why == Why::kUnknown && !cause.in_transit ? of_buffer(client, ref) : cause;
-  const bool in_transaction = scene_.world.application(client)->transaction_history() != nullptr;
-  if (const Cause more = in_transaction ? of_transaction(client) : Cause{};
-      more.why != Why::kUnknown)
-    return more;
   Advice advice;
   if (const client::ClientNode* node = library(client); node != nullptr && leader)
     advice = request_limit(scene_, writer, *node->setup()->producer_config(),
                            checkers::partition_at(scene_.world, ref, *leader));
+  const bool in_transaction =
+      scene_.world.application(client)->transaction_history() != nullptr && advice.setting.empty();
+  if (const Cause more = in_transaction ? of_transaction(client) : Cause{};
+      more.why != Why::kUnknown)
+    return more;
   return {Why::kRefused, {}, advice, static_cast<ErrorCode>(error)};
 }
 

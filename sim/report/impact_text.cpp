@@ -168,9 +168,10 @@ std::string waits_text(std::string_view label, std::string_view state,
                                   : fmt::format(" in {}{} periods, the longest",
                                                 one.periods.size() > 1 ? "up to " : "", times),
                        in_seconds(one.from - start, 1),
-                       wait.stretches.back().open ? " to the end of the run"
-                       : wait.gave_up             ? "; no later write succeeded"
-                                                  : "");
+                       wait.stretches.back().open  ? " to the end of the run"
+                       : wait.gave_up && times > 1 ? "; no write succeeded after the last one"
+                       : wait.gave_up              ? "; no later write succeeded"
+                                                   : "");
     out += reasons_of(wait);
   }
   if (all.size() > kWaitsShown) {
@@ -304,7 +305,8 @@ std::string experiments_text(const Outcome& outcome) {
   std::string out = "\nExperiments\n";
   if (outcome.loss_experiment) out += count_experiment_text(*outcome.loss_experiment);
   for (const CountExperiment& one : outcome.record_experiments) out += count_experiment_text(one);
-  if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
+  if (outcome.experiments->empty() && outcome.record_experiments.empty())
+    out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     out += fmt::format("  with {}: {}\n", tried_text(one.setting, one.to),
                        !one.problem.empty()

@@ -9,6 +9,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
+#include "engine/replica/manager.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/names.hpp"
@@ -114,25 +115,24 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
   return recent == 0 ? leader.log_end : leader.entries[leader.entries.size() - recent].base;
 }
 
-std::string_view throttle_text(const world::World& world, const PartitionState& partition) {
+// Replicas fetch in bursts, so at any one look the rate may be within the limit.
+std::string_view throttle_text(const world::World& world, const PartitionState& partition,
+                               RestWatch::Throttled& throttled) {
+  constexpr Duration kLately = seconds(30);
   const auto throttles = [&](const ReplicaState& replica) {
     const server::ServerNode* server = checkers::server_at(world, replica.node);
-    if (server == nullptr || server->image() == nullptr) return false;
-    // Replicas fetch in bursts, so at any one moment the rate may be within the limit.
-    return std::ranges::any_of(
-        server->image()->config(metadata::ResourceType::kTopic, partition.promise.name),
-        [](const auto& one) {
-          return one.first.ends_with(".throttled.replicas") && !one.second.empty();
-        });
+    return server != nullptr && server->replicas() != nullptr &&
+           server->replicas()->throttles(partition.ref, world.clock(replica.node).monotonic);
   };
-  return std::ranges::any_of(partition.states, throttles)
+  if (std::ranges::any_of(partition.states, throttles)) throttled[partition.ref] = world.now();
+  return throttled.contains(partition.ref) && world.now() - throttled.at(partition.ref) < kLately
              ? ", and the topic's replication is throttled"
              : "";
 }
 
 enum class Replicas : std::uint8_t { kInSync, kAll };
 std::string partition_missing(const world::World& world, const PartitionState& partition,
-                              Replicas wanted, bool is_written) {
+                              Replicas wanted, bool is_written, RestWatch::Throttled& throttled) {
   if (!partition.leader || partition.leader->value() < 0) return "it has no leader";
   const ReplicaState* leader = partition.replica(*partition.leader);
   if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not active";
@@ -144,7 +144,7 @@ std::string partition_missing(const world::World& world, const PartitionState& p
           replica != nullptr && checkers::kept_out_by_rot(world, partition, *leader, *replica);
       if (wanted == Replicas::kAll && !stuck)
         return fmt::format("the replica on {} is not in the ISR{}", checkers::name_of(id),
-                           throttle_text(world, partition));
+                           throttle_text(world, partition, throttled));
       continue;
     }
     if (replica == nullptr || !partition.current(*replica))
@@ -209,7 +209,8 @@ std::string deletions_missing(const scenario::Driver& driver, const ClusterState
 // A group that is still at work writes to the internal topics and to those of its outputs, so their
 // followers may be behind.
 std::string partitions_missing(const world::World& world, const scenario::Driver& driver,
-                               const ClusterState& state, bool groups_work) {
+                               const ClusterState& state, bool groups_work,
+                               RestWatch::Throttled& throttled) {
   const bool all = driver.plan().heal == scenario::HealKind::kAll;
   for (const PartitionState& partition : state.partitions()) {
     if (partition.deleted || partition.ref == kMetadataPartition || partition.replicas.empty()) {
@@ -222,8 +223,8 @@ std::string partitions_missing(const world::World& world, const scenario::Driver
     const bool is_written =
         groups_work && (metadata::is_internal(topic) ||
                         std::ranges::any_of(driver.plan().model.clients, copies_to));
-    const std::string missing =
-        partition_missing(world, partition, all ? Replicas::kAll : Replicas::kInSync, is_written);
+    const std::string missing = partition_missing(
+        world, partition, all ? Replicas::kAll : Replicas::kInSync, is_written, throttled);
     if (!missing.empty() && unavailable(world, driver, state, partition)) continue;
     if (!missing.empty()) {
       const auto explained = explained_unavailability(state, world, partition);
@@ -395,7 +396,8 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   const std::string lag = lag_of_groups(world, driver, state, excused);
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
-  if (missing_.empty()) missing_ = partitions_missing(world, driver, state, !lag.empty());
+  if (missing_.empty())
+    missing_ = partitions_missing(world, driver, state, !lag.empty(), throttled_);
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
   if (missing_.empty()) missing_ = transactions_missing(world, driver, state);
   if (missing_.empty()) missing_ = reads_missing(world, driver, state, excused);

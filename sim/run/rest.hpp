@@ -27,6 +27,7 @@ namespace logarium::run {
 
 class RestWatch {
  public:
+  using Throttled = std::map<PartitionRef, Instant>;  // when a throttle was last seen exceeded
   // How often to look, and how long all must have been quiet.
   static constexpr Duration kInterval = milliseconds(250);
   static constexpr Duration kQuiet = seconds(1);
@@ -60,6 +61,7 @@ class RestWatch {
   Instant lagging_until_{0};
   std::optional<std::uint64_t> changes_;  // elections, ISR changes, fencings, resets
   Chatter chatter_;
+  Throttled throttled_;
   std::string missing_;
 };
 

@@ -107,7 +107,7 @@ workload::TransactionLoad transaction_load(const Client& client, const ProducerC
   constexpr std::int64_t kRecordOverhead = 24;  // bytes of a key and the record's own fields
   return {config.transactional_id, to_delay(*transaction_duration_of(client)),
           client.aborts.value(), to_delay(client.restart_after),
-          config.buffer_memory / 2 / (client.value_size.value() + kRecordOverhead)};
+          1 + config.buffer_memory / 2 / (client.value_size.value() + kRecordOverhead)};
 }
 
 }  // namespace logarium::scenario

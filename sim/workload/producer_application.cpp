@@ -121,9 +121,10 @@ void ProducerApplication::wake(const Now& now, Calls& out) {
 }
 
 void ProducerApplication::catch_up(const Now& now, std::int64_t records_max, Calls& out) {
-  for (std::int64_t sent = 1; next_deadline() <= now.monotonic; ++sent) {
+  for (std::int64_t sent = 0; next_deadline() <= now.monotonic && sent < records_max;
+       sent += load_.records_per_call) {
     send(now, out);
-    plan_next(sent * load_.records_per_call < records_max ? next_at_ : now.monotonic);
+    plan_next(next_at_);
   }
 }
 

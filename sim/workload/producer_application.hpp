@@ -52,7 +52,7 @@ class ProducerApplication final : public Application {
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
   [[nodiscard]] std::uint64_t random_fingerprint() const override { return random_.fingerprint(); }
-  // Sends the records that were due while nobody woke it, up to `records_max` of them.
+  // Unlike wake(), it leaves out no record that is overdue. It sends up to `records_max` of them.
   void catch_up(const Now& now, std::int64_t records_max, Calls& out);
   // Whether it will send no more.
   [[nodiscard]] bool stopped() const { return next_deadline() == kNever && begin_.has_value(); }

@@ -68,7 +68,11 @@ void TransactionalProducer::wake(const Now& now, Calls& out) {
   if (next_deadline() > now.monotonic) return;
   if (task_ == Task::kBroken) return initialise(out);
   if (task_ == Task::kIdle) begin(now.monotonic, out);
-  records_.wake(now, out);
+  if (const Instant due = records_.next_deadline(); due <= now.monotonic)
+    longest_held_ = std::max(longest_held_, now.monotonic - due);
+  records_.catch_up(now, load_.backlog_max, out);
+  // The rest goes into the next transaction.
+  if (records_.next_deadline() <= now.monotonic) next_at_ = now.monotonic;
   go_on(now.monotonic, out);
 }
 
@@ -118,14 +122,15 @@ void TransactionalProducer::take(Transactor::News news, const Now& now, Calls& o
     case News::kInitialised:
     case News::kCommitted:
     case News::kAborted:
-      return resume(now, out);
+      task_ = Task::kIdle;
+      return wake(now, out);
     case News::kFenced:
       return restart_at(now.monotonic + load_.restart_after.draw(random_));
     case News::kFailed: {
       // Its transaction may be open: a new producer ends it, even if the load is over.
-      const bool may_be_open = task_ != Task::kInitialising;
+      const bool goes_on = task_ != Task::kInitialising || now.monotonic < load_end_;
       restart_at(now.monotonic + kPauseAfterFailure);
-      if (may_be_open) task_ = Task::kBroken;
+      if (goes_on) task_ = Task::kBroken;
       return;
     }
   }
@@ -135,15 +140,6 @@ void TransactionalProducer::restart_at(Instant at) {
   broken_ = true;
   next_at_ = at;
   task_ = awaits_restart(at) ? Task::kBroken : Task::kDone;
-}
-
-void TransactionalProducer::resume(const Now& now, Calls& out) {
-  task_ = Task::kIdle;
-  if (now.monotonic >= load_end_) (void)records_.stop(now);
-  if (records_.next_deadline() > now.monotonic) return;
-  begin(now.monotonic, out);
-  records_.catch_up(now, load_.backlog_max, out);
-  go_on(now.monotonic, out);
 }
 
 std::unique_ptr<Application> TransactionalProducer::clone() const {

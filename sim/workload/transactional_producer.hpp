@@ -1,7 +1,7 @@
 #pragma once
 // TransactionalProducer: a ProducerApplication whose records are sent in transactions. It is one
-// thread: records that are due while it initialises or commits go into the next transaction. It
-// does not send the records of an aborted transaction again.
+// thread: records that are due while it initialises or commits go into the next transactions, also
+// after the end of the load. It does not send the records of an aborted transaction again.
 
 #include <cstdint>
 #include <string>
@@ -17,7 +17,7 @@ struct TransactionLoad {
   Delay duration;  // from its first record until the application commits
   std::int64_t aborts_ppm = 0;
   Delay restart_after;           // being fenced
-  std::int64_t backlog_max = 1;  // records; it makes up for no more
+  std::int64_t backlog_max = 1;  // records that it sends at once
 };
 
 class TransactionalProducer final : public Application {
@@ -43,6 +43,12 @@ class TransactionalProducer final : public Application {
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
   [[nodiscard]] std::uint64_t random_fingerprint() const override;
+  // The longest time from when a record was due until it was sent.
+  [[nodiscard]] Duration longest_held() const { return longest_held_; }
+  // Whether records are due that it will not send, because it has no usable producer.
+  [[nodiscard]] bool has_given_up() const {
+    return task_ == Task::kDone && broken_ && !records_.stopped();
+  }
 
  private:
   enum class Task : std::uint8_t {
@@ -57,7 +63,6 @@ class TransactionalProducer final : public Application {
 
   void initialise(Calls& out);
   void take(Transactor::News news, const Now& now, Calls& out);
-  void resume(const Now& now, Calls& out);
   void restart_at(Instant at);
   void begin(Instant now, Calls& out);
   // Adds the records that `records_` has sent to the transaction, and ends that when it is time.
@@ -73,6 +78,7 @@ class TransactionalProducer final : public Application {
   bool broken_ = false;       // also if the load ends before the restart
   Instant next_at_ = kNever;  // the commit, or the restart
   Instant load_end_ = kNever;
+  Duration longest_held_;
 };
 
 }  // namespace logarium::workload

@@ -53,6 +53,13 @@ class Records(Case):
         self.cured(result, 'failed', 'delivery.timeout.ms=', 160)
         self.assertNotIn('gave_up', result['availability']['without_writes'][0])
 
+    def test_a_timeout_that_cuts_the_wait_short_is_raised_beyond_the_outage(self):
+        config = {'delivery.timeout.ms': '3s', 'request.timeout.ms': '2s'}
+        result = run('--explain', clients=[producer(rate='10/s', records=70, config=config)],
+                     duration='60s', faults=[{'at': '5s', 'for': '25s', 'crash': 'brokers'}])
+        self.cured(result, 'failed', 'delivery.timeout.ms=', 20)
+        self.assertTrue(result['availability']['without_writes'][0]['gave_up'])
+
     def test_a_healthy_run_has_nothing_to_try(self):
         result = run('--explain', clients=[SLOW, member()], duration='30s')
         self.assertEqual(result['record_experiments'], [])
@@ -68,6 +75,33 @@ class Waits(Case):
                      clients=[producer(rate='100/s', **{'value size': '1KB'})])
         one = self.tried(result, 'producer_byte_rate')
         self.assertEqual((one['from'], one['to'], one['after_s']), ('20000', '200000', 0), one)
+
+    def test_of_several_quotas_no_single_value_is_named(self):
+        faults = [{'at': '1s', 'set quota': {'client.id': name, 'producer_byte_rate': rate}}
+                  for name, rate in (('a-1', '20KB/s'), ('b-1', '1KB/s'))]
+        result = run('--explain', duration='50s', faults=faults, clients=[
+            producer(name='a', rate='100/s', **{'value size': '1KB'}),
+            producer(name='b', rate='1/s')])
+        self.assertEqual(self.tried(result, 'producer_byte_rate')['to'], 'ten times each')
+
+    def test_a_throttle_that_holds_nothing_back_is_not_blamed(self):
+        error = {'api': 'Fetch', 'error': 'UNKNOWN_SERVER_ERROR', 'from': 'broker(3)',
+                 'partition': 't-0'}
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[SLOW],
+                     cluster={'config': {'replica.fetch.backoff.ms': '10m',
+                                         'replica.lag.time.max.ms': '2s'}},
+                     faults=[{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '1GB/s'}},
+                             {'at': '3s', 'for': '2s', 'error code': error}],
+                     phases=[{'chaos': '10s'}, {'heal': 'all'}, {'quiesce': '10s'}])
+        self.assertTrue(result['reasons'][0].count('not in the ISR'), result['reasons'])
+        self.assertNotIn('throttled', result['reasons'][0])
+
+    def test_a_new_coordinator_sees_no_change_of_subscription(self):
+        result = run(clients=[SLOW, member(config={'client.rack': 'a'})], duration='70s',
+                     cluster={'racks': ['a', 'b', 'c']},
+                     faults=[{'at': '10s', 'for': '10s', 'stop': 'coordinator(g)'}])
+        self.assertTrue(result['groups'][0]['rebalances'])
+        self.assertNotIn('subscription', str(result['groups']))
 
     def test_a_leftover_throttle_is_tried_and_named_as_the_cause_of_no_convergence(self):
         topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}

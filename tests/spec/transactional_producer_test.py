@@ -2,9 +2,10 @@
 """A `producer` that uses transactions. Each expected figure follows from the scenario's own
 numbers. Finds the program in $LOGARIUM."""
 
+import json
 import unittest
 
-from verdict_test import COMMITTED, Case, call, producer, reader_in, run
+from verdict_test import COMMITTED, SCENARIOS, Case, call, producer, reader_in, run
 
 CHECK = {'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1s'}
 READER = {'consumer': {'name': 'r', 'assign': 't', 'config': COMMITTED}}
@@ -109,6 +110,58 @@ class Failures(Case):
         result = ran([sink(records=20)], '5s', faults=[{'at': '0s', 'error code': error}])
         self.assertEqual(result['counts']['committed transactions'], 0)
         self.assertEqual(result['verdict'], 'inconclusive')
+
+
+class Backlog(Case):
+    def test_records_that_are_due_when_chaos_ends_are_sent(self):
+        result = ran([sink(), READER], faults=[{'at': '10s', 'filter': {'api': 'EndTxn'}}],
+                     expect={'at most': {'longest write latency': '1s'}})
+        self.assertEqual(reader_in(result, 'r-1')['delivered'], 1499)
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertIn('after they were due', str(result['remarks']))
+
+    def test_an_overloaded_producer_falls_behind_and_catches_up(self):
+        heavy = sink(rate='100/s', config={'buffer.memory': '2MiB'}, **{'value size': '20KB'})
+        result = ran([heavy], '10s', network={'bandwidth': '1MB/s'})
+        self.assertEqual((result['counts']['acked'], result['counts']['failed']), (999, 0))
+        self.assertIn('after they were due', str(result['remarks']))
+
+    def test_a_producer_that_stays_fenced_says_that_it_left_records(self):
+        config = {'transactional.id': 'x'}
+        result = ran([sink(config=config, **{'restart after': '1h'}),
+                      sink(name='q', config=config, start='10s')])
+        self.assertIn('p-1 did not send all records', str(result['remarks']))
+
+
+class Advice(Case):
+    def test_occasional_timeouts_name_their_setting(self):
+        slow = sink({'uniform': ['5s', '16s']}, config={'transaction.timeout.ms': '10s'})
+        result = run('--explain', clients=[slow], cluster={'config': CHECK}, duration='90s')
+        (one,) = result['record_experiments']
+        self.assertEqual((one['count'], one['after']), ('aborted records', 0))
+        self.assertIn('outlasted transaction.timeout.ms=10000', str(result['remarks']))
+
+    def test_no_timeout_below_the_duration_is_advised(self):
+        result = run('--explain', clients=[sink('30s', count=2), READER], duration='200s',
+                     cluster={'config': CHECK}, faults=[{'at': '35s', 'crash': 'client(p-1)'}])
+        tried = {one['setting']: one['to'] for one in result['experiments']}
+        self.assertEqual(tried['transaction.timeout.ms'], '45000')
+
+    def test_a_drill_shows_aborted_records(self):
+        flink = sink('10s', config={'transaction.timeout.ms': '15s'})
+        text = call(['drill'], {'clients': [flink], 'cluster': {'config': CHECK}},
+                    '--no-advice').stdout
+        self.assertRegex(text, r'pass, \d+ aborted records')
+
+    def test_unclean_elections_lose_records_and_violate_nothing(self):
+        """Two of them can bring back a log whose other version was removed meanwhile."""
+        scenario = json.loads((SCENARIOS / 'chaos/unclean.json').read_text())
+        for client in scenario['clients']:
+            client.get('producer', {}).update(
+                {'transaction duration': {'uniform': ['0s', '2s']}, 'aborts': '20%'})
+        del scenario['$schema']
+        done = call(['sweep'], scenario, '--seeds', '1..120')
+        self.assertEqual(done.returncode, 0, done.stdout)
 
 
 class Input(unittest.TestCase):

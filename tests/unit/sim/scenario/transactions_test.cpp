@@ -50,8 +50,8 @@ TEST_CASE("only a scenario with transactions has their topic") {
 }
 
 TEST_CASE("mistakes in transactional clients are told") {
-  refused(with_clients(R"({"producer": {"topic": "a", "config": {"transactional.id": "x"}}})"),
-          "does not use transactions");
+  refused(with_clients(R"({"producer": {"topic": "a", "aborts": "1%"}})"),
+          "requires \"transaction duration\"");
   refused(with_clients(copier(R"(, "producer config": {"acks": {"pick": ["all", "1"]}})")),
           "acks=all");
   refused(with_clients(copier(R"(, "producer config": {"transactional.id": ""})")),
