@@ -20,7 +20,8 @@ class Records(Case):
         self.assertIn(setting, one['set'][0])
 
     def test_expired_offsets(self):
-        for start, count, least in ('latest', 'skipped', 1000), ('earliest', 'delivered twice', 190):
+        for start, count, least in (('latest', 'skipped', 1000),
+                                    ('earliest', 'delivered twice', 190)):
             result = run('--explain', cluster=EXPIRY, duration='170s', faults=AWAY,
                          clients=[SLOW, member(**{'from': start})])
             self.cured(result, count, 'offsets.retention.minutes=10', least)

@@ -141,6 +141,12 @@ class Advice(Case):
         self.assertEqual((one['count'], one['after']), ('aborted records', 0))
         self.assertIn('outlasted transaction.timeout.ms=10000', str(result['remarks']))
 
+    def test_the_shipped_scenario_loses_what_its_story_says(self):
+        scenario = json.loads((SCENARIOS / 'transactions/slow-checkpoint.json').read_text())
+        del scenario['$schema']
+        (one,) = run('--explain', **scenario)['record_experiments']
+        self.assertTrue(one['before'] > 400 and one['after'] == 0, one)
+
     def test_no_timeout_below_the_duration_is_advised(self):
         result = run('--explain', clients=[sink('30s', count=2), READER], duration='200s',
                      cluster={'config': CHECK}, faults=[{'at': '35s', 'crash': 'client(p-1)'}])
