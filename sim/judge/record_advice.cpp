@@ -149,7 +149,10 @@ class RecordAdviser {
       if (!scenario::transaction_duration_of(model.clients[index])) continue;
       std::optional<std::int64_t> own;
       for (const auto& op : run_.world().application(node)->transaction_history()->ended()) {
-        if (op.error == protocol::ErrorCode::kNone) continue;
+        // A call that has timed out was held up by something else.
+        if (op.error == protocol::ErrorCode::kNone ||
+            op.error == protocol::ErrorCode::kRequestTimedOut)
+          continue;
         if (!own) own = config_of(model.clients[index]).transaction_timeout_ms;
         if (op.ended - op.began <= milliseconds(*own)) continue;
         ++count;

@@ -95,27 +95,41 @@ std::int64_t Counter::uncounted(const scenario::CountName& name) const {
 
 void add_held_records(const Run& run, Evidence& evidence) {
   std::pair<Duration, NodeIndex> longest;
-  std::vector<NodeIndex> given_up;
+  std::vector<NodeIndex> fenced, behind;
+  std::int64_t unsent = 0;
   for (history::WriterId id = 0; id < run.history().writers().size(); ++id) {
-    const NodeIndex node(run.history().writers()[id].client);
+    const history::Writer& writer = run.history().writers()[id];
+    const NodeIndex node(writer.client);
     const auto* own =
         dynamic_cast<const workload::TransactionalProducer*>(run.world().application(node));
     if (own == nullptr) continue;
-    if (own->has_given_up()) given_up.push_back(node);
-    if (own->longest_held() <= history::kStall) continue;
-    evidence.doubtful_latencies[id] = own->longest_held();
-    longest = std::max(longest, {own->longest_held(), node});
+    if (own->stays_fenced()) fenced.push_back(node);
+    const auto backlog = own->backlog(run.world().clock(node).monotonic);
+    if (backlog.longest <= history::kStall) continue;
+    evidence.doubtful_latencies[id] = backlog.longest;
+    longest = std::max(longest, {backlog.longest, node});
+    if (backlog.unsent == 0) continue;
+    behind.push_back(node);
+    unsent += backlog.unsent;
+    for (const std::string_view count : {"failed", "unknown"})
+      evidence.uncounted.push_back({count, writer.topic, "", {writer.client}, backlog.unsent});
   }
+  const auto names = [&run](const std::vector<NodeIndex>& all) {
+    return run.world().name(all.front()) +
+           (all.size() == 1 ? "" : fmt::format(" and {} more", all.size() - 1));
+  };
   if (longest.first.ns > 0) {
     evidence.remarks.push_back(
-        fmt::format("{} sent records up to {} s after they were due; latencies count from the send",
+        fmt::format("{} held records up to {} s after they were due; latencies count from the send",
                     run.world().name(longest.second), in_seconds(longest.first, 1)));
   }
-  if (given_up.empty()) return;
-  evidence.remarks.push_back(fmt::format(
-      "{}{} did not send all records, because its producer was fenced or could not initialise",
-      run.world().name(given_up.front()),
-      given_up.size() == 1 ? "" : fmt::format(" (and {} more)", given_up.size() - 1)));
+  if (unsent > 0) {
+    evidence.remarks.push_back(fmt::format(
+        "{} never sent {} records that were due; no count has them", names(behind), unsent));
+  }
+  if (!fenced.empty())
+    evidence.remarks.push_back(names(fenced) +
+                               " did not send all records, because of being fenced");
 }
 
 }  // namespace logarium::run

@@ -12,7 +12,8 @@ class Run;
 void add_late_positions(const Run& run, Evidence& evidence);
 
 // Adds for how long transactional producers held records that were due, with a note. That time is
-// in doubt for limits on latency.
+// in doubt for limits on latency, and records that were never sent for those on `failed` and
+// `unknown`.
 void add_held_records(const Run& run, Evidence& evidence);
 
 }  // namespace logarium::run

@@ -322,7 +322,8 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   if (made.last_error() == ErrorCode::kNone && !timed_out)
     return loops && cause.why != Why::kRefused ? Cause{Why::kCrashLoop, producer} : cause;
   // Its calls time out because of this error.
-  if (cause.why == Why::kRefused && made.last_error() == ErrorCode::kRequestTimedOut && !timed_out)
+  if (cause.why == Why::kRefused && made.last_error() == ErrorCode::kRequestTimedOut &&
+      (!timed_out || clues_.injected_errors.contains({producer, cause.error})))
     return cause;
   Cause refusal{Why::kRefused, {}, {}, made.last_error()};
   if (refusal.error == ErrorCode::kInvalidProducerIdMapping &&

@@ -128,6 +128,16 @@ void ProducerApplication::catch_up(const Now& now, std::int64_t records_max, Cal
   }
 }
 
+std::int64_t ProducerApplication::overdue(Instant now) const {
+  if (next_deadline() > now) return 0;
+  const Duration behind = std::min({now, load_end_, stop_at_}) - next_at_;
+  const std::int64_t records =
+      1 + behind.ns / std::max<std::int64_t>(time_for(load_, load_.count).ns, 1);
+  return load_.records_max
+             ? std::min(records, static_cast<std::int64_t>(*load_.records_max - counter_))
+             : records;
+}
+
 void ProducerApplication::on_answer(const Now& now, CommandId, const CommandResultRef& result,
                                     Calls&) {
   const CommandResult* given = result.get();

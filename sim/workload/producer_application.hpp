@@ -54,6 +54,9 @@ class ProducerApplication final : public Application {
   [[nodiscard]] std::uint64_t random_fingerprint() const override { return random_.fingerprint(); }
   // Unlike wake(), it leaves out no record that is overdue. It sends up to `records_max` of them.
   void catch_up(const Now& now, std::int64_t records_max, Calls& out);
+  // The records that were due by then and are not sent; with Poisson spacing, their expected
+  // number.
+  [[nodiscard]] std::int64_t overdue(Instant now) const;
   // Whether it will send no more.
   [[nodiscard]] bool stopped() const { return next_deadline() == kNever && begin_.has_value(); }
 

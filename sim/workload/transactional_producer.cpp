@@ -22,6 +22,7 @@ void TransactionalProducer::started(const Now& now, Calls& out) {
 }
 
 void TransactionalProducer::ended(const Now& now) {
+  backlog_ = backlog(now.monotonic);
   records_.ended(now);
   transactor_.process_ended(now.monotonic);
   task_ = Task::kDone;
@@ -29,6 +30,7 @@ void TransactionalProducer::ended(const Now& now) {
 }
 
 bool TransactionalProducer::stop(const Now& now) {
+  backlog_ = backlog(now.monotonic);
   stopping_ = records_.stop(now);
   next_at_ = now.monotonic;
   if (!transactor_.history().open()) task_ = Task::kDone;
@@ -58,9 +60,15 @@ bool TransactionalProducer::awaits_restart(Instant now) const {
   return broken_ && now < load_end_ && !records_.stopped();
 }
 
+TransactionalProducer::Backlog TransactionalProducer::backlog(Instant now) const {
+  if (stays_fenced() || records_.overdue(now - seconds(1)) == 0) return backlog_;
+  return {std::max(backlog_.longest, now - records_.next_deadline()),
+          backlog_.unsent + records_.overdue(now)};
+}
+
 void TransactionalProducer::initialise(Calls& out) {
   task_ = Task::kInitialising;
-  broken_ = false;
+  broken_ = fenced_ = false;
   transactor_.initialise(out);
 }
 
@@ -69,7 +77,7 @@ void TransactionalProducer::wake(const Now& now, Calls& out) {
   if (task_ == Task::kBroken) return initialise(out);
   if (task_ == Task::kIdle) begin(now.monotonic, out);
   if (const Instant due = records_.next_deadline(); due <= now.monotonic)
-    longest_held_ = std::max(longest_held_, now.monotonic - due);
+    backlog_.longest = std::max(backlog_.longest, now.monotonic - due);
   records_.catch_up(now, load_.backlog_max, out);
   // The rest goes into the next transaction.
   if (records_.next_deadline() <= now.monotonic) next_at_ = now.monotonic;
@@ -125,6 +133,7 @@ void TransactionalProducer::take(Transactor::News news, const Now& now, Calls& o
       task_ = Task::kIdle;
       return wake(now, out);
     case News::kFenced:
+      fenced_ = true;
       return restart_at(now.monotonic + load_.restart_after.draw(random_));
     case News::kFailed: {
       // Its transaction may be open: a new producer ends it, even if the load is over.

@@ -43,11 +43,15 @@ class TransactionalProducer final : public Application {
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
   [[nodiscard]] std::uint64_t random_fingerprint() const override;
-  // The longest time from when a record was due until it was sent.
-  [[nodiscard]] Duration longest_held() const { return longest_held_; }
-  // Whether records are due that it will not send, because it has no usable producer.
-  [[nodiscard]] bool has_given_up() const {
-    return task_ == Task::kDone && broken_ && !records_.stopped();
+
+  struct Backlog {
+    Duration longest;         // from when a record was due until it was sent or given up
+    std::int64_t unsent = 0;  // of backlogs that were over a second old
+  };
+  // As if its process ended now. The records of a producer that stays fenced are none of it.
+  [[nodiscard]] Backlog backlog(Instant now) const;
+  [[nodiscard]] bool stays_fenced() const {
+    return fenced_ && task_ == Task::kDone && !records_.stopped();
   }
 
  private:
@@ -75,10 +79,11 @@ class TransactionalProducer final : public Application {
   Transactor transactor_;
   Task task_ = Task::kDone;
   bool stopping_ = false;
-  bool broken_ = false;       // also if the load ends before the restart
+  bool broken_ = false;  // also if the load ends before the restart
+  bool fenced_ = false;
   Instant next_at_ = kNever;  // the commit, or the restart
   Instant load_end_ = kNever;
-  Duration longest_held_;
+  Backlog backlog_;
 };
 
 }  // namespace logarium::workload

@@ -3,6 +3,7 @@
 numbers. Finds the program in $LOGARIUM."""
 
 import json
+import re
 import unittest
 
 from verdict_test import COMMITTED, SCENARIOS, Case, call, producer, reader_in, run
@@ -125,6 +126,16 @@ class Backlog(Case):
         result = ran([heavy], '10s', network={'bandwidth': '1MB/s'})
         self.assertEqual((result['counts']['acked'], result['counts']['failed']), (999, 0))
         self.assertIn('after they were due', str(result['remarks']))
+
+    def test_a_crash_does_not_hide_a_backlog(self):
+        error = {'api': 'InitProducerId', 'error': 'COORDINATOR_NOT_AVAILABLE'}
+        for until, verdict in ('15s', 'inconclusive'), ('5s', 'pass'):
+            result = ran([sink()], expect={'at most': {'failed': 0}},
+                         faults=[{'at': '0s', 'for': until, 'error code': error},
+                                 {'at': '14s', 'for': '2s', 'crash': 'client(p-1)'}])
+            self.assertEqual(result['verdict'], verdict)
+            self.assertEqual(bool(re.search('never sent (699|700) ', str(result['remarks']))),
+                             verdict != 'pass')
 
     def test_a_producer_that_stays_fenced_says_that_it_left_records(self):
         config = {'transactional.id': 'x'}
