@@ -163,12 +163,10 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
     const bool replicated = blocker.all_acks || scene_.state.node(client).acks.value_or(-1) == -1;
     return follow({client, blocker, partition, nullptr, replicated, Message::Direction::kRequest});
   }
-  Cause cause = of_producer(client, partition);
+  const Cause cause = of_producer(client, partition);
   // Its transaction cannot end without this very partition.
-  if (cause.via == ref && cause.step == Cause::Step::kTransaction) {
-    cause = with_needed_logs(client, of_high_watermark(ref));
-    if (cause.why != Why::kUnknown) return cause;
-  }
+  if (cause.via == ref && cause.step == Cause::Step::kTransaction)
+    return with_needed_logs(client, of_high_watermark(ref));
   // Its records wait for memory, unless they share a connection with those that use it up.
   const PartitionState* other =
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;

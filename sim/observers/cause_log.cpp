@@ -504,7 +504,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     look_at_all_writers(scene, history, blame);
   } else {
     for (const history::History::Touched& one : touched) {
-      if (!one.waiter->waited_after(last_look_)) continue;
+      // A record may have failed right after the last look, at the same instant.
+      if (!one.waiter->waited_after(last_look_ - Duration{1})) continue;
       ask({Kind::kWriter, one.writer, one.partition}, now, [&] {
         const NodeIndex client(history.writers()[one.writer].client);
         return blame.or_setback(client, blame.of_write(one.writer, one.partition));

@@ -158,6 +158,10 @@ class Advice(Case):
         (one,) = run('--explain', **scenario)['record_experiments']
         self.assertTrue(one['before'] > 400 and one['after'] == 0, one)
 
+    def test_records_that_fail_in_step_with_the_observer_have_their_cause(self):
+        result = ran([sink('500ms', rate='10/s', **{'value size': '2MB'})], '5s')
+        self.wait(result, 'without_writes', 4, 5, 'MESSAGE_TOO_LARGE')
+
     def test_no_timeout_below_the_duration_is_advised(self):
         result = run('--explain', clients=[sink('30s', count=2), READER], duration='200s',
                      cluster={'config': CHECK}, faults=[{'at': '35s', 'crash': 'client(p-1)'}])
