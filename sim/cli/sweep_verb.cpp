@@ -6,6 +6,7 @@
 #include <optional>
 #include <variant>
 
+#include "engine/base/printable.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/scheduled_sweep.hpp"
 #include "sim/cli/shrunk_groups.hpp"
@@ -154,6 +155,18 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
   return explore::sweep(model, options);
 }
 
+// The report's commands name the scenario file. The options that changed it are saved as text only.
+void note_changed_scenario(const explore::ResultsOf& of) {
+  std::error_code error;
+  if (!of.arguments.empty() || !std::filesystem::is_regular_file(of.path, error)) return;
+  const scenario::ReadResult now = scenario::read_file(of.path, scenario::Naming::kSites);
+  if (now.ok() && scenario::write(now.model) == of.scenario) return;
+  complain(
+      fmt::format("sweep merge: note: {} is not the scenario that was swept, so the commands "
+                  "in the report may give other runs",
+                  printable(of.path)));
+}
+
 bool holds_sweep(const explore::ResultsFile& file, const std::string& id) {
   const auto parts = file.parts();
   return parts && std::ranges::any_of(parts.value(), [&](const explore::ResultsPart& part) {
@@ -232,6 +245,8 @@ ExitCode merge(const MergeVerb& verb) {
     // Only that version knows which marks and properties its runs could have reached.
     if (verb.coverage) return refuse_coverage(other);
     complain("sweep merge: note: " + other + ", so their seeds may give other runs with this one");
+  } else if (result.as_expected < result.seeds) {
+    note_changed_scenario(of);
   }
   if (verb.coverage) {
     if (result.uncovered > 0) {

@@ -30,8 +30,11 @@ Coverage::Stage stage_of(const run::Run& run, std::size_t fault) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
   if (outcome.fired == 0) return outcome.too_late ? Stage::kTooLate : Stage::kNeverFired;
   if (outcome.applied > 0 && run::had_effect(run, fault)) return Stage::kEffect;
-  if (run::why_idle(run, fault).contains(scenario::Idle::kUnaffected)) return Stage::kUnaffected;
-  return outcome.applied == 0 ? Stage::kNotApplied : Stage::kHitNothing;
+  using scenario::Idle;
+  const std::set<Idle> why = run::why_idle(run, fault);
+  if (why.contains(Idle::kUnaffected)) return Stage::kUnaffected;
+  const bool needless = why.contains(Idle::kLeadsAlready) || why.contains(Idle::kNotNeeded);
+  return outcome.applied == 0 && !needless ? Stage::kNotApplied : Stage::kHitNothing;
 }
 
 Coverage::Stage further(Coverage::Stage a, Coverage::Stage b) {

@@ -118,6 +118,11 @@ std::string to_text(const ShrinkResult& result, const std::string& path) {
                        result.original.property.empty() ? "fails" : "violates the same property",
                        result.other_way);
   }
+  if (const std::string& first = result.last.property;
+      !first.empty() && first != result.original.property) {
+    out += fmt::format("  The minimised scenario violates another property before {}: {}\n",
+                       result.original.property, result.last.reason);
+  }
   const ScenarioSize &before = result.before, &after = result.after;
   out += row("faults", before.faults, after.faults) +
          row("clients", before.clients, after.clients) +

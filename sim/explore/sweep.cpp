@@ -53,6 +53,7 @@ class Sweeping {
   SweepResult finish(bool complete) {
     result_.complete = complete;
     result_.sort();
+    if (result_.stopped == Stopped::kTime || result_.stopped == Stopped::kInterrupted) add_saved();
     const bool broke_off = (!complete || result_.trouble) && result_.seeds < size_;
     if (broke_off && result_.stopped != Stopped::kFailure) name_missing();
     const bool ended = complete && result_.stopped != Stopped::kInterrupted;
@@ -82,6 +83,26 @@ class Sweeping {
     result_.stopped = Stopped::kMissing;
     result_.missing = "an error ended the sweep";
     result_.first_missing = seed();
+  }
+  // Saved seeds are finished, also if this sweep has not come to them, or would have repeated them.
+  void add_saved() {
+    if (options_.kept == nullptr || result_.trouble) return;
+    const Result<std::vector<std::uint64_t>> saved = options_.kept->file().seeds();
+    if (!saved) return keep(saved.error());
+    const std::vector<std::uint64_t> done = result_.done;
+    for (const std::uint64_t seed : saved.value()) {
+      if (!options_.shard.has(options_.seeds, seed) || std::ranges::binary_search(done, seed))
+        continue;
+      const Result<std::optional<SeedResult>> one = options_.kept->find(seed);
+      if (!one) {
+        keep(one.error());
+        break;
+      }
+      ++result_.known;
+      result_.add(one.value().value());
+      if (options_.until_failure && one.value()->failed()) break;
+    }
+    result_.sort();
   }
   void keep(const Result<>& written) {
     if (!written && !result_.trouble) result_.trouble = written.error();

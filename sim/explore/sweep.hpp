@@ -34,6 +34,9 @@ struct Shard {
   [[nodiscard]] std::uint64_t seed(const SeedRange& seeds, std::uint64_t place) const {
     return seeds.first + place * of + (number - 1);
   }
+  [[nodiscard]] bool has(const SeedRange& seeds, std::uint64_t one) const {
+    return one >= seeds.first && one <= seeds.last && (one - seeds.first) % of == number - 1;
+  }
 };
 // "2/5". Empty when it is none, or of more than kShardsMax.
 [[nodiscard]] std::optional<Shard> parse_shard(std::string_view text);

@@ -99,6 +99,13 @@ class Coverage(unittest.TestCase):
         idle = json.loads(done.stdout)["coverage"]["faults_without_effect"]
         self.assertEqual([one["index"] for one in idle], [0, 1, 5, 6])
 
+    def test_a_move_to_the_present_leader_hits_nothing(self):
+        move = {"partition": "orders-0", "to": "broker(1)"}
+        self.write(OUTAGE | {"faults": [{"at": "1s", "move leader": move}]})
+        done = subprocess.run([PROGRAM, "sweep", "outage.json", "--seeds", "1..1", "--coverage"],
+                              cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertIn("to broker(1): it hit nothing", done.stdout)
+
     def test_jobs_shards_and_a_resumed_sweep_give_one_report(self):
         whole = self.sweep("--coverage", "--jobs", "2")
         self.assertIn("\n  faults[2], waits: its trigger never came\n", whole)

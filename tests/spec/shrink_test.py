@@ -386,6 +386,18 @@ def names_the_failure_that_it_keeps(folder):
     must(json.loads(out)["reason"].startswith("expected at most"), out)
 
 
+def names_a_violation_that_comes_earlier(folder):
+    path = os.path.join(os.path.dirname(__file__), "../../scenarios/rules",
+                        "truncate-to-high-watermark.json")
+    for wanted, named in ("R3", True), ("R20", False):
+        small = os.path.join(folder, f"{wanted}.json")
+        _, out, _ = run("shrink", path, "--seed", "21", "--property", wanted, "--seconds", "2",
+                        "--out", small)
+        first = json.loads(run("run", small, "--json")[1])["violations"][0]["id"]
+        must((first != wanted) == named, f"the result for {wanted} violates {first} first")
+        must((f"another property before {wanted}: {first}" in out) == named, f"it prints {out}")
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
@@ -402,6 +414,7 @@ def main():
         drops_failed_sends_for_failed_authentications(folder)
         keeps_the_cause_of_a_missed_deadline(folder)
         names_the_failure_that_it_keeps(folder)
+        names_a_violation_that_comes_earlier(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)

@@ -249,6 +249,25 @@ class Sweeps(unittest.TestCase):
         self.assertEqual(result["ended"], "time over")
         self.assertIn(f"{result['seeds']} of 100000 seeds", done.stderr)
 
+    def test_a_sweep_that_stops_early_reports_the_saved_seeds_of_its_range(self):
+        saved = ("--results", self.kept)
+        _, before = self.sweep(self.mixed, "--seeds", "11..30", *saved)
+        failed = [one["seed"] for one in before["failures"]]
+        for more, wanted in (((), failed), (("--coverage",), failed),
+                             (("--until-failure",), failed[:1]),
+                             (("--shard", "1/2"), [seed for seed in failed if seed % 2])):
+            _, result = self.sweep(self.mixed, "--seeds", "1..30", "--time", "1ns", *saved, *more)
+            self.assertEqual([one["seed"] for one in result["failures"]], wanted)
+        _, result = self.sweep(self.mixed, "--seeds", "1..10", "--time", "1ns", *saved, code=2)
+        self.assertEqual(result["seeds"], 0)
+
+    def test_merge_notes_a_scenario_that_has_changed(self):
+        self.run_program("sweep", self.mixed, "--seeds", "1..10", "--results", self.kept, code=1)
+        self.assertEqual(self.run_program("sweep", "merge", self.kept, code=1).stderr, "")
+        self.write("mixed.json", CALM)
+        self.assertIn("is not the scenario that was swept",
+                      self.run_program("sweep", "merge", self.kept, code=1).stderr)
+
     def test_a_part_that_ran_no_seed_is_missing(self):
         calm, other = self.write("calm.json", CALM), self.folder / "other.results"
         sweep = ("sweep", calm, "--seeds", "1..4", "--shard")
