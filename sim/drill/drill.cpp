@@ -169,6 +169,9 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
   } else if (test.after.lost == 0 && measured.possible_losses.contains(risk.topic)) {
     test.problem = measured.possible_losses.at(risk.topic);
   }
+  if (test.problem.empty() && drill.failures[test.failure].loses_quorum && !test.helps() &&
+      test.after.lost <= test.before.lost)
+    test.problem = "no leader or ISR can change without the quorum, so fix that first";
   const Findings::FixTest::Waits waits = test.waits();
   if (test.problem.empty() && test.after.missing() == test.before.missing()) {
     test.problem = scenario::too_coarse_for(drill.steady, risk.topic,

@@ -308,7 +308,10 @@ class FailureList {
       return milliseconds(
           scenario::config_number(model_.cluster.config, scenario::ConfigKind::kServer, name));
     };
-    const Duration step = start_time + kCatchUp + time_of("broker.session.timeout.ms") +
+    // In ZooKeeper mode no old session delays a restart, and no real broker starts at once.
+    const Duration down =
+        model_.cluster.has_zookeeper() && start_time.ns == 0 ? seconds(10) : Duration{};
+    const Duration step = start_time + down + kCatchUp + time_of("broker.session.timeout.ms") +
                           std::max(time_of("broker.heartbeat.interval.ms"), seconds(2)) * 2;
     Failure failure{"restart",
                     "restart",
@@ -318,12 +321,18 @@ class FailureList {
                                 seconds_text(step)),
                     {},
                     at_};
+    if (down.ns > 0)
+      failure.detail +=
+          fmt::format(", down for {} unless a \"start time\" is set", seconds_text(down));
     for (const auto& [id, controller] : layout_.controllers) {
       failure.faults.push_back(fault_at<faults::Restart>(failure.chaos, {controller_target(id)}));
       failure.chaos = failure.chaos + start_time + kPerController;
     }
     for (const auto& [id, broker] : layout_.brokers) {
-      failure.faults.push_back(fault_at<faults::Restart>(failure.chaos, {broker_target(id)}));
+      failure.faults.push_back(down.ns > 0
+                                   ? fault_at<faults::Stop>(failure.chaos, {broker_target(id)})
+                                   : fault_at<faults::Restart>(failure.chaos, {broker_target(id)}));
+      if (down.ns > 0) failure.faults.back().lasts = Number::of(down);
       failure.chaos = failure.chaos + step;
     }
     failure.chaos = failure.chaos + kRecovery;

@@ -266,6 +266,7 @@ run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Durati
   return outcome;
 }
 
+// Copiers and transfers do the work of an aborted transaction again.
 std::int64_t aborted_by_producers(const scenario::Model& model, const run::Outcome& outcome) {
   std::set<std::string> names;
   for (const auto& [index, name] : scenario::client_nodes(model)) {
@@ -291,12 +292,13 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
   out.errors = run::failed_sends(outcome);
-  // Copiers and transfers do the work of an aborted transaction again.
-  outcome.counts["aborted records"] = aborted_by_producers(model, outcome);
   using Names = std::span<const char* const>;
   for (const Names names : {Names(kMissed), Names(kDisordered)}) {
     for (const char* name : names) {
-      if (outcome.counts[name] > 0) out.records[name] = outcome.counts[name];
+      const std::int64_t records = name == std::string_view("aborted records")
+                                       ? aborted_by_producers(model, outcome)
+                                       : outcome.counts[name];
+      if (records > 0) out.records[name] = records;
     }
   }
   out.any_acked = outcome.impact.writes.records > 0;

@@ -28,6 +28,10 @@ struct ClientFile {
 // Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
 [[nodiscard]] Result<Entries> logged_entries(const LoggedConfigs& logged);
 
+// Connect and Streams name a client's configs "producer.acks". Streams gives its clients the others
+// too, and a Connect worker keeps them, with its group.id, to itself.
+[[nodiscard]] ClientFile by_kind_or_prefix(Properties given, Notes& notes);
+
 // Empty unless an entry begins with spring.kafka.
 [[nodiscard]] std::optional<ClientFile> from_spring(Entries entries, Notes& notes);
 

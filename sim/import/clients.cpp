@@ -73,6 +73,12 @@ void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scena
   }
 }
 
+void subscribe_to_all(const Facts& facts, GroupFacts& group) {
+  for (const auto& [name, topic] : facts.topics) {
+    if (!metadata::is_internal(name)) group.topics.insert(name);
+  }
+}
+
 // Without a source of groups, those that client properties name, or else one.
 void assume_groups(Facts& facts) {
   for (const auto& [id, consumers] : facts.consumers) {
@@ -81,9 +87,7 @@ void assume_groups(Facts& facts) {
   if (facts.groups.empty()) facts.groups.try_emplace("readers");
   for (auto& [id, group] : facts.groups) {
     group.member_count = 2;
-    for (const auto& [name, topic] : facts.topics) {
-      if (!metadata::is_internal(name)) group.topics.insert(name);
-    }
+    subscribe_to_all(facts, group);
     facts.notes.add(Notes::Kind::kAssumed, "groups of 2 members that read all topics", id);
   }
 }
@@ -155,6 +159,13 @@ std::string_view without_members(Facts& facts, const std::string& id, GroupFacts
   if (empty && !group.rebalancing) return "groups without members";
   // No member has a partition during a rebalance.
   if (group.topics.empty()) group.topics = group.committed;
+  if (group.topics.empty()) {
+    if (!facts.consumers.contains(id))
+      return "groups whose topics are not known; kafka-consumer-groups --describe --offsets shows "
+             "them";
+    subscribe_to_all(facts, group);
+    facts.notes.add(Notes::Kind::kAssumed, "groups whose topics are not known read all topics", id);
+  }
   const auto is_missing = [&facts](const std::string& topic) {
     return metadata::is_internal(topic) || !facts.topics.contains(topic);
   };

@@ -41,7 +41,9 @@ bool is_about_security(std::string_view name) {
 // A line of a key or a password that has slipped out of its value is read as a name, too.
 bool looks_like_config(std::string_view name, const std::string& value) {
   constexpr std::size_t kLengthMax = 120;
-  return !value.empty() && name.size() <= kLengthMax && name.find('.') != std::string_view::npos &&
+  const bool of_librdkafka = name == "partitioner" || name == "debug" || name == "log_level";
+  return !value.empty() && name.size() <= kLengthMax &&
+         (of_librdkafka || name.find('.') != std::string_view::npos) &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string::npos;
 }
 

@@ -98,6 +98,8 @@ Result<bool> GroupTable::take(std::string_view line, std::size_t number) {
     group(name, name.size()).rebalancing = facts_.knows_groups = true;
     return true;
   }
+  // Its rows show the same.
+  if (line.find("' has no active members") != std::string_view::npos) return true;
   Words words = split(line, " ");
   if (take_head(words)) {
     if (head_.front() == "group") return true;

@@ -126,6 +126,8 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
     if (lower_case(line).find("current partition replica assignment") != std::string::npos) {
       next = Assignment::kPresent;
       facts.has_rollback = true;
+    } else if (lower_case(line).find("proposed partition reassignment") != std::string::npos) {
+      next = Assignment::kPlanned;
     } else if (has_words(line)) {
       if (object.empty()) next = Assignment::kPlanned;
       Result<bool> taken = groups.take(line, number);

@@ -28,7 +28,8 @@ constexpr std::pair<std::string_view, std::string_view> kSpringNames[] = {
     {"consumer.heartbeat-interval", "heartbeat.interval.ms"},
     {"consumer.isolation-level", "isolation.level"},
     {"consumer.max-poll-interval", "max.poll.interval.ms"},
-    {"consumer.max-poll-records", "max.poll.records"}};
+    {"consumer.max-poll-records", "max.poll.records"},
+    {"streams.application-id", "application.id"}};
 
 bool is_variable(std::string_view name) { return name.starts_with("SPRING_"); }
 
@@ -66,7 +67,7 @@ std::string java_value_of(std::string_view java, const std::string& value) {
     if (text == "yes" || text == "on" || text == "1") return "true";
     if (text == "no" || text == "off" || text == "0") return "false";
   }
-  if (java == "group.id") return value;
+  if (java == "group.id" || java == "application.id") return value;
   using Units = std::map<std::string, std::int64_t>;
   const Units units =
       java.ends_with(".ms")
@@ -85,7 +86,9 @@ std::string relaxed(std::string_view name) { return without_any(lower_case(name)
 std::string expanded(std::string value, const std::string& java, const Properties& all,
                      Notes& notes) {
   constexpr int kPlaceholdersMax = 8;
-  if (!scenario::owner_of(java)) return value;
+  const std::string config = java.substr(java.find('.') + 1);  // Streams has prefixes
+  if (!scenario::owner_of(java) && !scenario::owner_of(config) && java != "application.id")
+    return value;
   for (int i = 0; i < kPlaceholdersMax; ++i) {
     const std::size_t from = value.rfind("${"), to = value.find('}', from);
     if (to == std::string::npos) break;
@@ -102,7 +105,7 @@ std::string expanded(std::string value, const std::string& java, const Propertie
   return value;
 }
 
-// Of spring.kafka.producer, of spring.kafka.consumer, or of the rest.
+// Of spring.kafka.producer, .consumer or .streams, or of the rest.
 struct SpringSection {
   Properties named, properties;
 
@@ -138,7 +141,7 @@ std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
     }
     const std::string name = whole.substr(kSpringPrefix.size());
     std::string kind = name.substr(0, name.find('.') + 1);
-    if (kind != "producer." && kind != "consumer.") kind.clear();
+    if (kind != "producer." && kind != "consumer." && kind != "streams.") kind.clear();
     SpringSection& section = sections[kind];
     std::string java = java_name_of(name, is_variable(entry.name) ? "-." : "-_");
     if (const std::string prefix = kind + "properties."; name.starts_with(prefix)) {
@@ -152,6 +155,16 @@ std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
   if (sections.empty()) return std::nullopt;
   if (others) notes.add(Notes::Kind::kLeftOut, "entries outside spring.kafka");
   const SpringSection& shared = sections[""];
+  if (const auto streams = sections.extract("streams.")) {
+    if (!sections.contains("producer.") && !sections.contains("consumer.")) {
+      Properties given = streams.mapped().over(shared).given;
+      if (const auto name = all.find("spring.application.name"); name != all.end())
+        given.emplace("application.id", name->second);
+      return by_kind_or_prefix(std::move(given), notes);
+    }
+    notes.add(Notes::Kind::kLeftOut,
+              "spring.kafka.streams beside other clients; give it a file of its own");
+  }
   const auto is_for = [&](const char* section, scenario::ConfigKind kind) {
     return sections.contains(section) ||
            std::ranges::any_of(shared.properties, [&](const auto& one) {

@@ -377,6 +377,31 @@ class Drill(Case):
                       report('disk', '--no-advice', topics=[topic]))
 
 
+class RollingRestart(Case):
+    def test_a_broker_in_zookeeper_mode_is_down_for_a_while(self):
+        single = [{'name': 't', 'assignment': [[1]]}]
+        for start, seconds in ({}, 10), ({'start time': '4s'}, 4):
+            text = report('restart', topics=single, cluster={'metadata': 'zookeeper', **start})
+            wait = float(re.search(r'topics   t ([\d.]+) s', text)[1])
+            self.assertAlmostEqual(wait, seconds, delta=1.5)
+
+    def test_a_controlled_shutdown_is_tested_where_it_can_help(self):
+        topics = [{'name': name, 'assignment': [[1, 2, 3], [2, 3, 1], [3, 1, 2]],
+                   'config': {'min.insync.replicas': least}} for name, least in (('t', 2), ('u', 3))]
+        clients = [producer(name, rate='10/s', keys={'uniform': [0, 999]}) for name in 'tu']
+        text = report('restart', topics=topics, clients=clients,
+                      cluster={'config': {'controlled.shutdown.enable': False}})
+        self.assertRegex(text, r'shutdown.enable=true .*\n.*\n +tested .*: writes to t-')
+
+
+class LostQuorum(Case):
+    def test_no_fix_of_a_topic_is_judged_by_a_wait_for_the_quorum(self):
+        cluster = {'brokers': 4, 'racks': ['a', 'a', 'b', 'c'], 'controller racks': ['a', 'a', 'b']}
+        text = report('rack', cluster=cluster,
+                      topics=[{**TWO, 'partitions': 1, 'assignment': [[1, 2, 3]]}])
+        self.assertRegex(text, r'not tested \(rack a lost\): .* without the quorum')
+
+
 class Advice(Case):
     def test_a_quiet_topic_loses_a_replica_that_it_needs(self):
         topics = [{'name': 't', 'assignment': [[1, 2, 3]]},

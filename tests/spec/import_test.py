@@ -630,6 +630,33 @@ class Import(unittest.TestCase):
         self.assertEqual(producer['linger.ms'], 1)
         self.assertIn('no value in the file: acks', self.notes)
 
+    def test_spring_hands_its_configs_for_streams_to_both_clients(self):
+        plain = 'request.timeout.ms=9000\nproducer.acks=1\nsession.timeout.ms=12000\n'
+        spring = each_line(plain, 'spring.kafka.streams.properties.')
+        expected = self.clients_of(plain + 'application.id=app')
+        self.assertEqual((expected[0]['acks'], expected[1]['group']), (1, 'app'))
+        for name in ('spring.kafka.streams.application-id=app', 'spring.application.name=app',
+                     'SPRING_KAFKA_STREAMS_APPLICATIONID=${NAME:app}'):
+            self.assertEqual(self.clients_of(spring + name), expected, name)
+        self.clients_of(spring + 'spring.kafka.consumer.group-id=other')
+        self.assertIn('spring.kafka.streams beside other clients', self.notes)
+
+    def test_a_group_without_known_topics_is_kept_if_a_client_file_names_it(self):
+        state = CLEAN + 'GROUP COORDINATOR (ID) ASSIGNMENT-STRATEGY STATE #MEMBERS\n'
+        state += 'g n1:9092 (7) range Stable 5\n'
+        self.assertEqual(self.groups(state), [])
+        self.assertIn('--describe --offsets shows them: g', self.notes)
+        member = self.imported(state, clients=['group.id=g'])['clients'][1]['consumer']
+        self.assertEqual((member['count'], member['topics']), (5, 'pay_in'))
+
+    def test_the_messages_of_the_tools_are_no_stray_lines(self):
+        self.imported(CLEAN + "Consumer group 'old' has no active members.\n"
+                      + 'Proposed partition reassignment configuration\n'
+                      + reassignment(('pay_in', 0, [7, 0])),
+                      clients=['acks=1\nsasl.username=me\npartitioner=murmur2_random'])
+        self.assertNotIn('describe nothing', self.notes)
+        self.assertIn('not simulated: partitioner', self.notes)
+
     def test_spring_takes_yes_for_true(self):
         text = 'spring.kafka.consumer.group-id=g\nspring.kafka.consumer.enable-auto-commit='
         self.assertEqual(self.clients_of(text + 'yes'), self.clients_of(text + 'true'))
