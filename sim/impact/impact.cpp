@@ -11,6 +11,7 @@
 #include "sim/impact/commit_periods.hpp"
 #include "sim/impact/evidence.hpp"
 #include "sim/impact/impact_reasons.hpp"
+#include "sim/impact/stalls.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {
@@ -21,33 +22,6 @@ using history::Period;
 using Phase = CauseLog::Phase;
 using Party = CauseLog::Party;
 using PartyKind = Party::Kind;
-
-// The runs of phases that remain without those that are `left_out`, if they are long enough to
-// report.
-template <class LeftOut>
-std::vector<std::vector<Phase>> stalls_in(const std::vector<Phase>& phases, LeftOut left_out) {
-  std::vector<std::vector<Phase>> out;
-  for (auto from = phases.begin(); from != phases.end();) {
-    const auto to = std::find_if(from, phases.end(), left_out);
-    if (to != from && std::prev(to)->to - from->from > kStall) out.emplace_back(from, to);
-    from = std::find_if_not(to, phases.end(), left_out);
-  }
-  return out;
-}
-
-// A real consumer outside a group does not say whether it has paused or given the partition up.
-// Removes the phases since it stopped fetching, and returns their time. One that only had to
-// connect to the leader, and then fetched again, has waited.
-Duration drop_unfetched(std::vector<Phase>& phases, const history::Reading::Stall& stall) {
-  const bool for_good = stall.unread && phases.back().cause.why == Why::kNoFetch;
-  const auto stopped = std::ranges::find_if(phases, [for_good](const Phase& one) {
-    return one.cause.why == Why::kNoFetch && one.to - one.from > kStall &&
-           (for_good || one.cause.node);
-  });
-  const Duration time = stopped == phases.end() ? Duration{} : stall.period.to - stopped->from;
-  phases.erase(stopped, phases.end());
-  return time;
-}
 
 // A wait belongs to the producers that wrote during it or just before, or else to the last one.
 std::optional<Period> share_of(const history::Committer& who, const Period& wait,
@@ -418,9 +392,6 @@ class ImpactFinder {
       stalls.push_back({{*reading.waiting, now_, true}, reading.backlog.oldest(now_)});
     if (stalls.empty()) return;
     Impact::Wait wait = wait_in(ref, reader.name, id);
-    const auto is_no_wait = [](const Phase& phase) {
-      return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
-    };
     Duration unfetched;
     for (const history::Reading::Stall& whole : stalls) {
       const auto& [period, never_read] = whole;
@@ -430,7 +401,7 @@ class ImpactFinder {
         unfetched = unfetched + drop_unfetched(phases, whole);
       // A record that was never read has waited, too, also if its group has no member left.
       std::optional<Instant> waited_until;
-      for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
+      for (const std::vector<Phase>& stall : read_stalls_in(std::move(phases))) {
         waited_until = stall.back().to;
         add_stall(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
       }

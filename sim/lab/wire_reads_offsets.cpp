@@ -224,19 +224,23 @@ void WireReads::take_over(const Commit& commit, history::ReaderId reader) {
 }
 
 // A group commits for a partition that it has never fetched. It began at the end of the log when it
-// subscribed, or at a later offset that a member has listed.
+// subscribed, or at a later offset that a member has listed. In a new partition it began at the
+// start, and such an offset is its first position.
 void WireReads::begin_without_fetch(history::ReaderId id, PartitionRef ref, Offset commit) {
   const history::Reader& reader = history().readers()[id];
   const history::Reading* reading = history().reading(id, ref);
-  if (!reader.joins || reading == nullptr || reading->start || read_by_peers(id, ref) >= Offset(0))
-    return;
-  Offset start = std::min(reading->end_when_wanted, commit);
+  if (!reader.joins || reading == nullptr || read_by_peers(id, ref) >= Offset(0)) return;
+  Offset listed(-1);
   for (const history::ClientId member : reader.clients) {
-    const std::set<Offset>& listed = listed_[NodeIndex(member)][ref];
-    if (const auto above = listed.upper_bound(commit); above != listed.begin())
-      start = std::max(start, *std::prev(above));
+    const std::set<Offset>& own = listed_[NodeIndex(member)][ref];
+    if (const auto above = own.upper_bound(commit); above != own.begin())
+      listed = std::max(listed, *std::prev(above));
   }
-  history().began(id, ref, start);
+  if (!reading->start) {
+    history().began(id, ref, std::max(std::min(reading->end_when_wanted, commit), listed));
+  } else if (!reading->positioned && !reading->committed && listed > reading->reached) {
+    history().positioned(id, ref, listed, history::Skip::kNoCommittedOffset, run_.world().now());
+  }
 }
 
 bool WireReads::is_foreign(history::ReaderId id, PartitionRef ref) {

@@ -124,6 +124,16 @@ bool UnsentWrites::asked_for(NodeIndex client, const std::string& topic, Instant
          own->second.at(topic).named >= since;
 }
 
+std::vector<std::string> UnsentWrites::unwritten_topics(NodeIndex client, Instant since) const {
+  std::vector<std::string> out;
+  if (!interests_.contains(client)) return out;
+  for (const auto& [topic, interest] : interests_.at(client)) {
+    if (interest.asked >= since && interest.wrote < since && only_produces(*interest.client))
+      out.push_back(topic);
+  }
+  return out;
+}
+
 // Once a process has written to a partition, WireFeed follows whether it reaches the leader.
 void UnsentWrites::look(NodeIndex client, Instant started,
                         const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {

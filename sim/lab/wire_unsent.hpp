@@ -29,6 +29,8 @@ class UnsentWrites {
   void sent(const Attempt& attempt);
   // Whether the client has named the topic in a Metadata request since then.
   [[nodiscard]] bool asked_for(NodeIndex client, const std::string& topic, Instant since) const;
+  // The topics that a client which only produces has asked for since then, without a write.
+  [[nodiscard]] std::vector<std::string> unwritten_topics(NodeIndex client, Instant since) const;
 
   // Of a client that has had a connection since `started`.
   void look(NodeIndex client, Instant started,

@@ -75,7 +75,17 @@ void WireFeed::follow_processes(const Attempt& attempt, const Writing& writing) 
 void WireFeed::process_ended(NodeIndex client) {
   const Peer& peer = peers_.at(client);
   const Instant now = run_.world().now();
-  std::set<PartitionRef> refs;
+  // With a new client.id it has no past, so it follows any recent write.
+  std::set<PartitionRef> taken_up;
+  for (const std::string& topic : unsent_.unwritten_topics(client, peer.started)) {
+    for (const PartitionRef ref : history().partitions_of(topic)) {
+      const Instant acked = history().partitions().at(ref).acked;
+      if (now - peer.started > kLate ||
+          (acked > Instant{0} && peer.started - acked <= history::kLoopGap))
+        taken_up.insert(ref);
+    }
+  }
+  std::set<PartitionRef> refs = taken_up;
   for (const auto& [ref, last] : peer.written) refs.insert(ref);
   for (const Work& work : loops_.open_keys()) {
     if (work.second.partition != kAnyPartition) refs.insert(work.second);
@@ -85,7 +95,8 @@ void WireFeed::process_ended(NodeIndex client) {
     const bool known = peer.written.contains(ref);
     const Written last = known ? peer.written.at(ref) : Written{kAnyWriter, {}};
     const bool wrote = known && last.ended >= peer.started;
-    const bool follows = loops_.is_open({last.writer, ref}, peer.started) ||
+    const bool follows = taken_up.contains(ref) ||
+                         loops_.is_open({last.writer, ref}, peer.started) ||
                          (known && peer.started - last.ended <= history::kLoopGap);
     const bool greeted = peer.answered && *peer.answered >= peer.started;
     const bool produces = unsent_.asked_for(client, partition.topic, peer.started) ||

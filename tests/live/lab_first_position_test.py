@@ -47,6 +47,30 @@ def test_member_that_commits_an_offset_that_it_listed_skips_nothing(lists):
 
 
 @with_each(True, False)
+def test_member_that_commits_the_listed_end_of_a_new_topic_has_started_there(lists):
+    def pause(consumer, partitions):
+        consumer.assign(partitions)
+        consumer.pause(partitions)
+
+    with Lab('--topic', 'old') as lab:
+        consumer = confluent_kafka.Consumer(config(
+            lab, 'worker', group_id='billing', enable_auto_commit=False,
+            topic_metadata_refresh_interval_ms=200))
+        consumer.subscribe(['^o.*'], on_assign=pause)
+        eventually(lambda: consumer.poll(0.05) or consumer.assignment(), 'an assignment')
+        lab.fault({'create topic': {'name': 'orders'}})
+        lab.leader()
+        place(lab, range(5))
+        eventually(lambda: consumer.poll(0.05) or len(consumer.assignment()) == 2, 'both topics')
+        if lists:
+            consumer.get_watermark_offsets(Partition('orders', 0))
+        consumer.commit(offsets=[Partition('orders', 0, 5)], asynchronous=False)
+        consumer.close()
+        expect(lab, {'no committed offset and auto.offset.reset=latest' if lists
+                     else 'committed before processing': 5})
+
+
+@with_each(True, False)
 def test_reader_with_its_own_assignment_owes_all_of_an_added_partition(added):
     def turn(partitions, reset):
         consumer = confluent_kafka.Consumer(config(

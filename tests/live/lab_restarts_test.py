@@ -59,6 +59,42 @@ def test_a_producer_in_a_crash_loop(how):
         not_within_downtime(lab, WRITES)
 
 
+@with_each(True, False)
+def test_a_producer_for_each_request_with_its_own_id(wrote_before):
+    with Lab() as lab:
+        if wrote_before:
+            same(send(lab), None)
+        follower = next(port for broker, port in lab.ports.items() if broker != lab.leader())
+        lab.fault({'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
+
+        def life(number):
+            shop = confluent_kafka.Producer(config(
+                lab, f'shop-{number}', bootstrap_servers=f'127.0.0.1:{follower}',
+                message_timeout_ms=800))
+            shop.list_topics('orders')
+            shop.produce('orders', 'goods')
+            same(shop.flush(PATIENCE_S), 0)
+
+        restarts(life)
+        verdict = lab.judge(expect={'at most': {WRITES: (LIVES - 1) * DOWN_S - 1}})
+        check(not verdict['as_expected'], verdict['report'])
+        says(verdict['report'], LOOP)
+
+
+def test_a_consumer_that_a_watchdog_restarts():
+    with Lab() as lab:
+        place(lab, range(3))
+        lab.fault({'error code': {'api': 'Fetch', 'from': 'client(billing)',
+                                  'error': 'NOT_LEADER_OR_FOLLOWER'}})
+        for _ in range(8):
+            billing = member(lab, auto_offset_reset='earliest')
+            eventually(lambda own=billing: own.poll(0.05) or own.assignment(), 'an assignment')
+            same(billing.poll(0.6), None)
+            billing.close()
+        verdict = lab.judge(expect={'at most': {'seconds without reads': 3}})
+        check(verdict['counts']['seconds without reads'] > 3, verdict['report'])
+
+
 def test_new_ids_that_reach_no_broker():
     with Lab() as lab:
         first = confluent_kafka.Producer(config(lab, 'first'))
