@@ -125,8 +125,13 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     experiment.settings.front() =
         fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value);
   Result<scenario::Model> everywhere = apply(experiment.settings);
+  // A producer that notices new partitions later leaves their readers less to wait for.
+  const bool of_readers =
+      advice.setting == "metadata.max.age.ms" &&
+      (claim.list->waits == &Impact::unreadable || claim.list->waits == &Impact::longest_read);
   if (advice.scope != Advice::Scope::kClient ||
-      (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
+      (everywhere && !of_readers &&
+       !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
     return everywhere;
   std::vector<std::string> each, one = experiment.settings;
   std::string kept;
@@ -135,6 +140,7 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
   for (std::size_t i = 0; i < addresses.size(); ++i) {
     const scenario::Client& client = model.clients[i];
     const std::string& name = addresses[i];
+    if (of_readers && client.kind == scenario::ClientKind::kProducer) continue;
     one.front() = fmt::format("client:{}:{}={}", name, experiment.setting, experiment.to);
     const Result<scenario::Model> alone = apply(one);
     if (!alone) {
@@ -343,7 +349,7 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
       continue;
     auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
     if (!longer) return out;
-    if (longer->effect) out.push_back(*std::move(longer));
+    if (longer->effect && longer->after > longer->before) out.push_back(*std::move(longer));
   }
   for (const auto& [name, claim] : limits) {
     scenario::Model changed = model;

@@ -42,8 +42,11 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
   out.harmful = after.verdict != before.verdict &&
                 (before.verdict == Verdict::kPass || after.verdict == Verdict::kFail);
   if (out.harmful) {
-    out.side_effects.push_back(
-        fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
+    const auto doubt = std::ranges::find(after.reasons, "", &Reason::exceeded);
+    const bool explains = after.verdict == Verdict::kInconclusive && doubt != after.reasons.end();
+    out.side_effects.push_back(fmt::format("{} instead of {}{}", to_string(after.verdict),
+                                           to_string(before.verdict),
+                                           explains ? ": " + doubt->text() : ""));
   }
   const auto is_new_excess = [&before](const Reason& one) {
     return !one.exceeded.empty() &&
@@ -67,8 +70,8 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
     if (to > from + from / 2 + noise)
       out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
   };
-  for (const char* name :
-       {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
+  for (const char* name : {"lost", "failed", "skipped", "never processed", "inputs lost",
+                           "stored twice", "reordered", "keys reordered"})
     compare(name, 0);
   compare("delivered twice", 10);
   compare("aborted records", 10);

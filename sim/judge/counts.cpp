@@ -178,6 +178,10 @@ void Counter::add_reads(const Filter& filter, Counts& out) const {
     out["delivered twice without a rebalance"] += repeats.without_change;
     out["possibly delivered twice"] += repeats.doubtful;
   }
+  for (const auto& [of, records] : run_.clients().keys().reordered()) {
+    if (has_topic(filter, of.second) && has_reader(filter, run_.history().readers()[of.first]))
+      out["keys reordered"] += records;
+  }
 }
 
 void Counter::add_values(const Filter& filter, Counts& out) const {

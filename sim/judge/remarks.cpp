@@ -145,6 +145,17 @@ void add_refused_batches(Outcome& outcome, const Run& run, const Evidence& evide
   }
 }
 
+void add_reordered_keys(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  for (const auto& [of, records] : run.clients().keys().reordered()) {
+    const history::Reader& reader = run.history().readers()[of.first];
+    if (!is_reported(run, evidence, of.second)) continue;
+    outcome.remarks.push_back(printable(fmt::format(
+        "{}{} got {} of the records of {} after a later one with the same key, which had gone to "
+        "another partition; \"keys reordered\" counts that, and \"reordered\" does not",
+        reader.joins ? "group " : "", reader.name, records * outcome.sample, of.second)));
+  }
+}
+
 // A follower outside the ISR is in no client's wait.
 void add_follower_window(Outcome& outcome, const Run& run) {
   constexpr Duration kNotable = seconds(5);
@@ -174,7 +185,9 @@ void add_full_disk(Outcome& outcome, const Run& run) {
         "{} % belonged to topic {}{}", full->topic_share, full->topic,
         full->future
             ? ", whose oldest segment cannot expire: it has a timestamp ahead of the broker's clock"
-            : ""));
+        : full->unrolled ? ", mostly in active segments, which retention cannot shorten "
+                           "(segment.bytes, segment.ms)"
+                         : ""));
   if (!parts.empty())
     outcome.remarks.push_back(fmt::format("when the disk of {} filled, {}",
                                           run.world().name(full->broker),
@@ -382,6 +395,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
   add_refused_batches(outcome, run, evidence);
+  add_reordered_keys(outcome, run, evidence);
   add_follower_window(outcome, run);
   add_full_disk(outcome, run);
   add_early_deletions(outcome, run, evidence);

@@ -461,6 +461,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   std::string why;
   if (count.has(Count::kOfLatency)) {
     why = "sampling changes latencies";
+  } else if (count.name == "keys reordered" && !happened) {
+    why = "a sample has fewer records of each key";
   } else if (longest_record(model) > kLongRecord && !outcome.groups.empty() &&
              follows_rebalances(count)) {
     why =

@@ -251,6 +251,7 @@ struct Unread {
   std::optional<std::string> where;  // a partition with records that it was to read
   bool began = false;                // it had found its place there
   bool no_position = false;          // auto.offset.reset=none keeps it from finding one
+  bool stopped = false;              // after a fatal error of its group
   bool uncommitted = false;          // all that it has not read is aborted or in open transactions
 };
 
@@ -287,6 +288,9 @@ Unread unread_by(const Run& run, const Group& group) {
     const History* history = history_of(run, node);
     if (history == nullptr) continue;
     out.heard = out.heard || history->read() + history->corrupt() > 0;
+    const auto* member =
+        dynamic_cast<const workload::GroupConsumerApplication*>(run.world().application(node));
+    out.stopped |= member != nullptr && member->group_error() != protocol::ErrorCode::kNone;
     for (const PartitionState* partition : wanted_by(run, node)) {
       const auto reader = std::find_if(partition->readers.begin(), partition->readers.end(),
                                        [node](const auto& one) { return one.node == node; });
@@ -363,6 +367,7 @@ Silence silence_of(const Run& run, const Impact& impact) {
           unread.no_position            ? "it has no valid offset, and auto.offset.reset=none"
           : unread.uncommitted          ? "they are aborted, or behind an open transaction"
           : unread.began                ? "no broker delivered any"
+          : unread.stopped              ? "a fatal error has stopped a member"
           : group.client->group.empty() ? "no broker returned their start offset"
                                         : "its group assigned it to no member";
       silent.push_back({fmt::format("{} read nothing, although {} has records",

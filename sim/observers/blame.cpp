@@ -37,13 +37,6 @@ std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
   return own->effective_min_isr();
 }
 
-// Null unless the node is the active controller.
-const controller::Sessions* sessions_at(const world::World& world, std::optional<NodeIndex> node) {
-  const server::ServerNode* server = node ? checkers::server_at(world, *node) : nullptr;
-  const controller::Controller* own = server == nullptr ? nullptr : server->controller();
-  return own != nullptr && own->active() ? &own->sessions() : nullptr;
-}
-
 // Empty if a voter connects to a majority. Each voter that runs connects to itself.
 template <class Connects>
 std::string_view quorum_tls_failure(const world::World& world, const std::vector<NodeIndex>& voters,
@@ -79,6 +72,20 @@ std::optional<protocol::ErrorCode> Clues::failure(NodeIndex sender, NodeIndex se
   const auto found = failures_of(sender).find({server, api});
   if (found == failures_of(sender).end() || now - found->second.at > kRetriedWithin) return {};
   return found->second.over ? std::nullopt : std::optional(found->second.error);
+}
+
+const controller::Sessions* Blame::sessions() const {
+  const std::optional<NodeIndex> node = scene_.driver.watch().controller();
+  const server::ServerNode* server = node ? checkers::server_at(scene_.world, *node) : nullptr;
+  const controller::Controller* own = server == nullptr ? nullptr : server->controller();
+  return own != nullptr && own->active() ? &own->sessions() : nullptr;
+}
+
+// Whether it is down, and its last process found no space.
+bool Blame::has_full_disk(NodeId broker) const {
+  const std::optional<NodeIndex> node = scene_.state.server_index(broker);
+  return node && clues_.full_disks.contains(*node) && !scene_.state.node(*node).up &&
+         clues_.full_disks.at(*node) >= scene_.state.node(*node).started;
 }
 
 bool Blame::runs(NodeIndex node) const {
@@ -156,9 +163,8 @@ bool Blame::heartbeats_fail(NodeIndex broker) const {
     return runs(node) && !slow(node) && (!resumed || now - *resumed > interval);
   };
   const checkers::NodeState& own = scene_.state.node(broker);
-  const controller::Sessions* sessions = sessions_at(scene_.world, active);
-  return own.silent && own.broker_state == note::BrokerState::kRunning && sessions != nullptr &&
-         !sessions->heard_of(own.id) && healthy(broker) && healthy(*active);
+  return own.silent && own.broker_state == note::BrokerState::kRunning && sessions() != nullptr &&
+         !sessions()->heard_of(own.id) && healthy(broker) && healthy(*active);
 }
 
 // The controller, if it talks over a slow link to a ZooKeeper server that has dropped the broker.
@@ -300,7 +306,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       return partition.promise.unclean_leader_election && !loses_session(*node) &&
              (leader || is_active(id));
     });
-    if (leader && successor && scene_.state.node(*leader).orderly &&
+    // A successor is of no use to a write if too few replicas are left with it.
+    const bool enough =
+        !replicated || std::popcount(partition.isr.value()) > partition.effective_min_isr();
+    if (leader && successor && enough && scene_.state.node(*leader).orderly &&
         !scene_.world.paused(*leader) && !config_of(leader).controlled_shutdown_enable)
       return Cause{
           Why::kLeaderDown, leader, {"controlled.shutdown.enable", Advice::Scope::kBroker, 0, 1}};
@@ -310,6 +319,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
         .node = leader,
         .advice = successor ? session_timeout(leader) : Advice{},
         .peer = successor ? slow_controller(*partition.leader) : std::nullopt,
+        .detail = has_full_disk(*partition.leader) ? "its disk is full" : "",
         .session = runs(*leader) ? "after its restart it waits for its old session to expire" : ""};
   }
   return replicated ? under_min_isr(partition, *leader) : std::nullopt;
@@ -350,6 +360,9 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
     cause.peer = fenced.front();
     cause.detail = tls_failure(*cause.peer, scene_.driver.watch().controller());
   }
+  if (!held_back && !cause.peer &&
+      std::ranges::any_of(partition.replicas, [this](NodeId id) { return has_full_disk(id); }))
+    cause.detail = "a full disk has stopped a replica";
   cause.recovering = !held_back && all_replicas_run(partition);
   return cause.recovering ? with_frozen_isr(cause, leader) : cause;
 }
@@ -394,6 +407,7 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
     if (eligible && replica != nullptr && !replica->open && runs(replica->node) &&
         scene_.world.disk_slowed(replica->node))
       return {Why::kSlowDisk, replica->node};
+    if (eligible && has_full_disk(id)) cause.detail = "a full disk has stopped an eligible one";
   }
   if (scene_.state.has_zookeeper()) return cause;
   for (const NodeId id : partition.replicas) {
@@ -427,8 +441,7 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
 std::vector<NodeIndex> Blame::restarted(const PartitionState& partition) const {
   std::vector<NodeIndex> out;
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
-  const controller::Sessions* sessions = sessions_at(scene_.world, active);
-  if (sessions == nullptr || config_of(active).logarium_quick_restart_enable) return out;
+  if (sessions() == nullptr || config_of(active).logarium_quick_restart_enable) return out;
   for (const NodeId id : partition.replicas) {
     const checkers::NodeState* node = scene_.state.server(id);
     if (node == nullptr || !node->up || node->registration_changed > node->started) continue;
@@ -440,7 +453,7 @@ std::vector<NodeIndex> Blame::restarted(const PartitionState& partition) const {
     const Duration retry = milliseconds(2 * config_of(index).broker_heartbeat_interval_ms);
     const bool retries = node->orderly && node->fenced && !node->silent && node->started < ended &&
                          scene_.world.now() <= ended + retry;
-    if (retries || sessions->fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
+    if (retries || sessions()->fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
       out.push_back(index);
   }
   std::ranges::stable_sort(

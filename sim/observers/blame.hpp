@@ -25,6 +25,10 @@ namespace logarium::client {
 class ClientNode;
 }
 
+namespace logarium::controller {
+class Sessions;
+}
+
 namespace logarium::workload {
 class GroupConsumerApplication;
 }
@@ -121,6 +125,7 @@ struct Clues {
                                                            protocol::ApiKey api, Instant now) const;
   // When a client last got an error from a fault.
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_errors;
+  std::map<NodeIndex, Instant> full_disks;  // when each server last found no space
   std::map<ProducerId, Producer> producers;
   std::vector<NodeIndex> stalled;   // clients whose transaction has waited for more than kStall
   std::vector<NodeIndex> crashing;  // clients that keep crashing before they commit
@@ -205,6 +210,11 @@ class Blame {
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server,
                                           const PartitionState* written = nullptr) const;
   [[nodiscard]] std::optional<Cause> slow_leader(const PartitionState& partition) const;
+  [[nodiscard]] bool has_full_disk(NodeId broker) const;
+  // Null unless a KRaft controller is active.
+  [[nodiscard]] const controller::Sessions* sessions() const;
+  [[nodiscard]] bool shrinks_first(const PartitionState& partition, NodeIndex leader,
+                                   NodeIndex follower) const;
   [[nodiscard]] Cause leaderless(const PartitionState& partition, bool successor) const;
   // Adds that a fault keeps the leader from changing its ISR, if one does.
   [[nodiscard]] Cause with_frozen_isr(Cause cause, NodeIndex leader) const;

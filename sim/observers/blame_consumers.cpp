@@ -220,10 +220,12 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
       std::ranges::any_of(reader.clients, could_take_over) &&
       (cause.advice.setting.empty() || !reaches_any(*owner)))
     cause.advice = member_timeout(reader, *owner);
-  // The rebalances, and the work on the same records once more, follow from the late polls.
+  // The rebalances, and the work on the same records once more, follow from the late polls. A
+  // static member does not leave, so its session decides.
   const bool rebalances = cause.why == Why::kRebalance || cause.why == Why::kNoOwner ||
                           cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember ||
-                          cause.why == Why::kStoppedPolling;
+                          (cause.why == Why::kStoppedPolling &&
+                           consumer_config(*cause.node)->group_instance_id.empty());
   const bool follows = reader.late_polls.lately
                            ? rebalances || cause.why == Why::kBusy
                            : rebalances && scene_.world.now() <= reader.late_polls.until;

@@ -1,6 +1,7 @@
 // Blame: which follower holds a leader's high watermark back.
 #include <algorithm>
 
+#include "engine/controller/sessions.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -310,6 +311,27 @@ std::optional<Cause> Blame::cannot_rejoin(const PartitionState& partition, NodeI
   return std::nullopt;
 }
 
+// Whether the leader can expect to remove a silent follower before the controller fences it. It
+// looks twice within the lag time, and a new controller starts the follower's session anew.
+bool Blame::shrinks_first(const PartitionState& partition, NodeIndex leader,
+                          NodeIndex follower) const {
+  const Duration lag = milliseconds(replica_lag(leader).value);
+  const Duration session = milliseconds(session_timeout(follower).value);
+  const NodeId id = scene_.world.node_id(follower);
+  const replica::Partition* led = led_at(scene_, leader, partition.ref);
+  const replica::RemoteReplica* remote = led == nullptr ? nullptr : led->leading().remote(id);
+  Duration renewed;  // so long after the follower had last been in sync
+  if (const auto ends =
+          sessions() && !sessions()->heard_of(id) ? sessions()->expiry(id) : std::nullopt;
+      ends && remote != nullptr && remote->last_caught_up) {
+    const Duration left = *ends - scene_.world.clock(*scene_.driver.watch().controller()).monotonic;
+    const Duration behind = scene_.world.clock(leader).monotonic - *remote->last_caught_up;
+    renewed = std::max(behind - (session - left), Duration{});
+  }
+  return std::max(lag, renewed) + lag / 4 < renewed + session &&
+         can_shrink(partition, leader, follower);
+}
+
 Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
   const bool reached = runs(follower) && !silent(leader, follower);
   if (auto cause = reached ? cannot_connect(follower, leader) : std::nullopt) return *cause;
@@ -333,11 +355,8 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
     return cause;
   }
   if (loses_session(follower) || restarted) {
-    // The leader looks for lagging followers twice within the lag time.
-    const bool shrinks_first =
-        replica_lag(leader).value * 5 / 4 < session_timeout(follower).value &&
-        can_shrink(partition, leader, follower);
-    cause.advice = shrinks_first ? replica_lag(leader) : session_timeout(follower);
+    cause.advice = shrinks_first(partition, leader, follower) ? replica_lag(leader)
+                                                              : session_timeout(follower);
   } else if (!reached) {
     if (can_shrink(partition, leader, follower)) cause.advice = replica_lag(leader);
   } else {

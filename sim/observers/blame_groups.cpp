@@ -134,7 +134,7 @@ bool is_unknown_to_a_broker(const Scene& scene, PartitionRef partition) {
 
 Advice metadata_age(const ConsumerConfig& config) {
   return shorter("metadata.max.age.ms", Advice::Scope::kClient, config.client.metadata_max_age_ms,
-                 1000);
+                 100);
 }
 
 }  // namespace

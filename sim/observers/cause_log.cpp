@@ -295,6 +295,8 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     }
     if (!scene.world.options().security.super_user.empty()) on_secured(event, *received);
   }
+  if (const auto* io = std::get_if<IoDone>(event.input); io && io->status == IoStatus::kNoSpace)
+    clues_.full_disks[event.node] = event.time;
   if (event.lost != nullptr) {
     for (const world::LostMessage& lost : *event.lost) on_lost(scene, lost);
   }

@@ -34,9 +34,13 @@ history::Outcome outcome_of(const client::ProduceResult& result) {
   return certain ? history::Outcome::kFailed : history::Outcome::kUnknown;
 }
 
+const ProducerConfig* producer_config(const world::World& world, NodeIndex client) {
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(world.setup(client).get());
+  return setup == nullptr ? nullptr : setup->producer_config();
+}
+
 Duration linger_of(const world::World& world, NodeIndex producer) {
-  const auto* setup = dynamic_cast<const client::ClientSetup*>(world.setup(producer).get());
-  const ProducerConfig* config = setup == nullptr ? nullptr : setup->producer_config();
+  const ProducerConfig* config = producer_config(world, producer);
   return milliseconds(config == nullptr ? 0 : config->linger_ms);
 }
 
@@ -89,6 +93,9 @@ ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver
       client.mirrors = model.part == scenario::ClientPart::kMirror;
       if (!model.keys && model.kind != scenario::ClientKind::kTransfers && !client.mirrors)
         client.keys_from = model.topics;
+      if (const ProducerConfig* config = producer_config(world, node);
+          config != nullptr && config->partitioner_ignore_keys)
+        keys_.ignores_keys(model.topic);
     }
     // An application that makes transfers reads only to restore its balances.
     if (model.kind != scenario::ClientKind::kConsumer && model.group.empty()) continue;
@@ -160,7 +167,9 @@ void ClientFeed::name_partitions(const checkers::ClusterState& state, Instant no
     const checkers::PartitionState& partition = all[index];
     const std::string& topic = partition.promise.name;
     if (topic.empty() || partition.deleted || !partition.exists()) return partition.deleted;
-    if (!metadata::is_internal(topic)) history_.created(partition.ref, topic, now);
+    if (metadata::is_internal(topic)) return true;
+    history_.created(partition.ref, topic, now);
+    keys_.created(history_, partition.ref);
     return true;
   });
 }

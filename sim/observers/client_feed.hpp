@@ -11,6 +11,7 @@
 
 #include "sim/history/history.hpp"
 #include "sim/observers/commit_waits.hpp"
+#include "sim/observers/key_order.hpp"
 #include "sim/observers/scene.hpp"
 #include "sim/observers/send_times.hpp"
 
@@ -34,6 +35,7 @@ class ClientFeed {
   [[nodiscard]] const history::History& history() const { return history_; }
   [[nodiscard]] history::History& history() { return history_; }
   [[nodiscard]] const CommitWaits& transactions() const { return transactions_; }
+  [[nodiscard]] const KeyOrder& keys() const { return keys_; }
   // Clients whose process ends again and again before they commit a transaction or offsets.
   [[nodiscard]] std::vector<NodeIndex> crashing() const;
   // Of a simulated client; empty for one that writes nothing.
@@ -127,6 +129,7 @@ class ClientFeed {
   history::History history_;
   Instant last_look_{0};
   CommitWaits transactions_{history::kStall};
+  KeyOrder keys_;
   std::vector<Client> clients_;              // by node
   std::vector<SendTimes> sent_;              // by application
   std::map<CommandId, std::string> resets_;  // the groups whose offsets are being reset

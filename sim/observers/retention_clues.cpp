@@ -29,7 +29,7 @@ std::optional<RetentionClues::FullDisk> full_disk_of(const Scene& scene, NodeInd
   if (used <= scene.driver.plan().model.disk.capacity.value() / 10 * 9) return std::nullopt;
   RetentionClues::FullDisk out{broker, 100 * deleted_bytes(files) / used};
   struct Stored {
-    std::int64_t bytes = 0, future_ms = 0;
+    std::int64_t bytes = 0, future_ms = 0, unrolled = 0;
   };
   std::map<std::string, Stored> topics;
   for (const checkers::PartitionState& state : scene.state.partitions()) {
@@ -42,8 +42,13 @@ std::optional<RetentionClues::FullDisk> full_disk_of(const Scene& scene, NodeInd
     const log::Segments& segments = held->log().segments();
     const std::int64_t now = scene.world.clock(broker).wall.unix_ms();
     const std::int64_t age = (scene.world.now() - Instant{0}).whole_ms();
-    if (config.delete_by_retention && config.retention_ms >= 0 && config.retention_ms < age)
-      topic.future_ms = std::max(topic.future_ms, segments.front().newest_ms() - now);
+    if (!config.delete_by_retention) continue;
+    const bool by_time = config.retention_ms >= 0 && config.retention_ms < age;
+    if (by_time) topic.future_ms = std::max(topic.future_ms, segments.front().newest_ms() - now);
+    const std::int64_t size = held->log().size_bytes();
+    if (segments.size() == 1 &&
+        (by_time || (config.retention_bytes >= 0 && config.retention_bytes < size)))
+      topic.unrolled += size * held->topic().record_weight;
   }
   const auto largest =
       std::ranges::max_element(topics, {}, [](const auto& one) { return one.second.bytes; });
@@ -51,6 +56,7 @@ std::optional<RetentionClues::FullDisk> full_disk_of(const Scene& scene, NodeInd
   out.topic = largest->first;
   out.topic_share = std::min<std::int64_t>(100 * largest->second.bytes / used, 100);
   out.future = largest->second.future_ms > kSkewMs;
+  out.unrolled = 2 * largest->second.unrolled > largest->second.bytes;
   return out;
 }
 

@@ -23,7 +23,8 @@ struct RetentionClues {
     std::int64_t deleted_share = 0;  // files that wait for file.delete.delay.ms
     std::string topic = {};          // the largest
     std::int64_t topic_share = 0;
-    bool future = false;  // an oldest segment of that topic has a timestamp ahead of the clock
+    bool future = false;    // an oldest segment of that topic has a timestamp ahead of the clock
+    bool unrolled = false;  // most of it is in active segments that are beyond a retention limit
   };
   std::optional<FullDisk> full_disk;
 

@@ -64,6 +64,8 @@ constexpr Count kOwnCounts[] = {
     {"acked in deleted topics", "acked in topics deleted since", "acked in topics deleted since",
      kRecords | Count::kByClient},
     {"duplicates", "duplicate", "duplicates", kRecords | kOfReaders},
+    {"keys reordered", "record read after a later one with its key",
+     "records read after a later one with their key", kRecords | kOfReaders | kSimulated},
     {"delivered twice", "record delivered twice", "records delivered twice", kRecords | kOfReaders,
      Count::kNumber, "possibly delivered twice"},
     {"delivered twice without a rebalance", "record delivered twice without a rebalance",

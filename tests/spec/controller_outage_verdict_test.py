@@ -116,6 +116,17 @@ class RenewedSession(Case):
         self.assertNotIn('anew', str(wait))
 
 
+class LagTimeOrRenewedSession(Case):
+    def test_the_timer_that_ends_first_is_named(self):
+        """The follower has lagged for 35 s when the new controller starts its session."""
+        for session, setting in (3000, 'broker.session.timeout.ms'), (30_000, 'replica.lag.time'):
+            wait = write_wait(fault(5, 'crash', 'majority', 45), fault(15, 'crash', 'broker(3)'),
+                              cluster={'config': {'broker.session.timeout.ms': session}})
+            self.assertIn('followers', wait['causes'][1]['why'])
+            self.assertEqual(wait['causes'][1]['lasted_s'] < 4, session == 3000, wait)
+            self.assertIn(setting, wait['causes'][1]['setting'])
+
+
 class IsolatedLeader(Case):
     def test_its_session_decides_how_long_records_with_acks_1_stay_unreplicated(self):
         clients = [producer(config={'acks': 1}), {'consumer': {'assign': 't'}}]

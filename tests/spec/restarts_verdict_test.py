@@ -81,6 +81,27 @@ class ProducerInCrashLoop(Case):
                     self.wait(result, 'without_writes', 27, 31, 'not authorized')
 
 
+class ConsumerInRestartLoop(Case):
+    def stall(self, every, down, refused=True):
+        """From 10 s to 40 s its fetches are refused, and it restarts gracefully."""
+        refusal = {'api': 'Fetch', 'from': 'client(w-1)', 'error': 'NOT_LEADER_OR_FOLLOWER'}
+        stops = [{'at': f'{at}ms', 'stop': 'client(w-1)', 'for': f'{down}ms'}
+                 for at in range(10_500, 40_000, every)]
+        result = chaos([producer(rate='20/s'), member(name='w')], *stops,
+                       *[{'at': '10s', 'for': '30s', 'error code': refusal}] * refused,
+                       cluster={'config': {'group.initial.rebalance.delay.ms': 0}})
+        return result['counts']['seconds without reads']
+
+    def test_a_quick_restart_does_not_end_the_wait(self):
+        self.assertAlmostEqual(self.stall(every=1000, down=300), 30, delta=2)
+
+    def test_short_lives_count_together_without_the_time_between_them(self):
+        self.assertAlmostEqual(self.stall(every=3000, down=2200), 10 * 0.8, delta=2)
+
+    def test_lives_that_get_their_records_are_no_stall(self):
+        self.assertEqual(self.stall(every=3000, down=2200, refused=False), 0)
+
+
 class FailedRecords(Case):
     def test_two_denials_are_two_waits_in_partitions_without_records_in_between(self):
         sticky = producer(name='p', rate='10/s', config={'metadata.max.age.ms': 500})
@@ -118,6 +139,17 @@ class StoppedMember(Case):
     def test_they_do_not_wait_to_the_end_if_another_member_takes_over(self):
         result = self.denied(others=[member(name='other')])
         self.assertLess(result['counts']['seconds without offset commits'], 10)
+
+
+class StaticMemberWithLatePolls(Case):
+    def test_its_session_decides_each_stall(self):
+        timers = {'max.poll.interval.ms': 10_000, 'session.timeout.ms': 20_000}
+        slow = member(name='slow', static=True, processing={'per poll': '60s'}, config=timers)
+        result = run(topics=[{'name': 't', 'partitions': 2}], duration='150s',
+                     clients=[producer(rate='10/s', keys={'uniform': [0, 99]}),
+                              member(name='w', static=True), slow])
+        cause = self.wait(result, 'without_reads', 36, 44, 'member hangs', 'session.timeout.ms')
+        self.assertGreater(cause['lasted_s'], 35)
 
 
 class ServerWithoutHandshake(Case):

@@ -39,6 +39,24 @@ class FullDisks(Case):
         self.assertRegex(report(clock('client(producer-1)', '50m', '0s'), {}, '10MB'),
                          r'filled, 9\d % belonged to topic t\n')
 
+    def test_an_active_segment_is_named_if_retention_would_have_applied(self):
+        large = {'segment.bytes': 1 << 30}
+        for limit in {'retention.bytes': 1_000_000}, {'retention.ms': 5000}:
+            self.assertIn('mostly in active segments', report([], large | limit, '10MB'))
+        text = report([], large, '10MB')
+        self.assertNotIn('active segments', text)
+        self.assertIn('no replica may become leader: a full disk has stopped an eligible one', text)
+
+    def test_a_wait_names_the_full_disk_of_its_own_broker_only(self):
+        def full(broker):
+            return {'at': '5s', 'for': '20s', 'disk full': f'broker({broker})'}
+        self.assertIn('not replaced yet: its disk is full', report([full(1)]))
+        strict = {'min.insync.replicas': 3}
+        self.assertIn('in sync: a full disk has stopped a replica', report([full(2)], strict))
+        crash = {'at': '30s', 'for': '20s', 'crash': 'broker(1)'}
+        restart = {'at': '26s', 'restart': 'broker(3)'}
+        self.assertNotIn('its disk is full', report([full(3), restart, crash]))
+
     def test_a_fault_that_fills_the_disk_blames_no_topic(self):
         text = report([{'at': '5s', 'for': '5s', 'disk full': 'broker(1)'}])
         self.assertIn('the disk is full', text)
