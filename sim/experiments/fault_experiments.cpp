@@ -62,10 +62,10 @@ void compare_waits(const Impact& before, const Impact& after, FaultExperiment& o
 // Counts of what became of records, and those that have a limit.
 void compare_counts(const scenario::Model& model, const Outcome& before, const Outcome& after,
                     FaultExperiment& out) {
-  const std::set<std::string> of_records = {"lost",         "failed",          "skipped",
-                                            "undelivered",  "never processed", "inputs lost",
-                                            "stored twice", "delivered twice", "inputs doubled",
-                                            "reordered",    "acked",           "consumed"};
+  const std::set<std::string> of_records = {
+      "lost",        "failed",       "skipped",         "undelivered",    "never processed",
+      "inputs lost", "stored twice", "delivered twice", "inputs doubled", "reordered",
+      "acked",       "consumed",     "keys reordered"};
   for (const auto& [name, from] : before.counts) {
     if (!after.counts.contains(name)) continue;
     const std::int64_t to = after.counts.at(name);

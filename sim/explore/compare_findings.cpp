@@ -332,6 +332,8 @@ const std::vector<FeltCount>& felt_counts() {
        "The time from sending a record until a consumer reads it.", kMilliseconds},
       {"reordered", "Reordered records",
        "They are stored behind a record that their producer sent later.", kRecords},
+      {"keys reordered", "Keys read out of order",
+       "A consumer got them after a later record with the same key.", kRecords},
       {"stored twice", "Records stored twice", "A producer's retry wrote them to the log again.",
        kRecords},
       {"duplicates", "Records read more than once",

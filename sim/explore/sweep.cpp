@@ -84,7 +84,8 @@ class Sweeping {
     result_.missing = "an error ended the sweep";
     result_.first_missing = seed();
   }
-  // Saved seeds are finished, also if this sweep has not come to them, or would have repeated them.
+  // Saved seeds are finished, also if this sweep has not come to them. One that lacks the wanted
+  // coverage counts only if it was not as expected.
   void add_saved() {
     if (options_.kept == nullptr || result_.trouble) return;
     const Result<std::vector<std::uint64_t>> saved = options_.kept->file().seeds();
@@ -98,6 +99,7 @@ class Sweeping {
         keep(one.error());
         break;
       }
+      if (options_.coverage && !one.value().value().coverage && one.value()->as_expected) continue;
       ++result_.known;
       result_.add(one.value().value());
       if (options_.until_failure && one.value()->failed()) break;

@@ -401,7 +401,7 @@ class ImpactFinder {
         unfetched = unfetched + drop_unfetched(phases, whole);
       // A record that was never read has waited, too, also if its group has no member left.
       std::optional<Instant> waited_until;
-      for (const std::vector<Phase>& stall : read_stalls_in(std::move(phases))) {
+      for (const std::vector<Phase>& stall : read_stalls_in(phases)) {
         waited_until = stall.back().to;
         add_stall(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
       }

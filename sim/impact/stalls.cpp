@@ -36,28 +36,34 @@ Stalls stalls_in(const Phases& phases, const std::function<bool(const Phase&)>& 
   return out;
 }
 
-Stalls read_stalls_in(Phases phases) {
-  const auto is_no_wait = [](const Phase& phase) {
+Stalls read_stalls_in(const Phases& phases) {
+  const std::vector<Part> parts = parts_of(phases, [](const Phase& phase) {
     return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
+  });
+  const auto is_down = [&phases](Phases::const_iterator phase) {
+    return phase != phases.end() && phase->cause.why == Why::kNotRunning;
   };
-  for (std::size_t i = 1; i + 1 < phases.size(); ++i) {
-    if (phases[i].cause.why == Why::kNotRunning && phases[i].to - phases[i].from <= kStall &&
-        !is_no_wait(phases[i - 1]) && !is_no_wait(phases[i + 1]))
-      phases[i].cause = phases[i - 1].cause;
-  }
-  const std::vector<Part> parts = parts_of(phases, is_no_wait);
-  const auto is_at_restart = [&phases](const Part& part) {
-    return (part.from != phases.cbegin() && std::prev(part.from)->cause.why == Why::kNotRunning) ||
-           (part.to != phases.cend() && part.to->cause.why == Why::kNotRunning);
+  const auto is_at_restart = [&](const Part& part) {
+    return is_down(part.to) || (part.from != phases.begin() && is_down(std::prev(part.from)));
+  };
+  // Whether only a quick restart lies between a part and the one before it.
+  const auto is_resumed = [&](std::size_t i) {
+    return i > 0 && is_down(parts[i - 1].to) && std::next(parts[i - 1].to) == parts[i].from &&
+           parts[i].from->from - parts[i - 1].to->from <= kStall;
   };
   Duration at_restarts;
   for (const Part& part : parts) {
-    if (part.length() <= kStall && is_at_restart(part)) at_restarts = at_restarts + part.length();
+    if (is_at_restart(part)) at_restarts = at_restarts + part.length();
   }
+  const bool loops = at_restarts > kStall && std::ranges::count_if(parts, is_at_restart) > 2;
   Stalls out;
-  for (const Part& part : parts) {
-    if (part.length() > kStall || (at_restarts > kStall && is_at_restart(part)))
-      out.emplace_back(part.from, part.to);
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (loops && is_resumed(i)) {
+      out.back().back().to = parts[i].from->from;
+      out.back().insert(out.back().end(), parts[i].from, parts[i].to);
+    } else if (parts[i].length() > kStall || (loops && is_at_restart(parts[i]))) {
+      out.emplace_back(parts[i].from, parts[i].to);
+    }
   }
   return out;
 }

@@ -15,9 +15,9 @@ using Stalls = std::vector<std::vector<CauseLog::Phase>>;
 // What remains without the phases that are `left_out`, if it is longer than history::kStall.
 [[nodiscard]] Stalls stalls_in(const std::vector<CauseLog::Phase>& phases,
                                const std::function<bool(const CauseLog::Phase&)>& left_out);
-// Without the time in which the reader would not have taken a record. A restart within kStall does
-// not end a wait, and the short lives of a consumer in a restart loop count together.
-[[nodiscard]] Stalls read_stalls_in(std::vector<CauseLog::Phase> phases);
+// Without the time in which the reader would not have taken a record. In a restart loop, of three
+// lives or more, short ones count too, and so does a downtime of up to kStall between two of them.
+[[nodiscard]] Stalls read_stalls_in(const std::vector<CauseLog::Phase>& phases);
 
 // A real consumer outside a group does not say whether it has paused or given the partition up.
 // Removes the phases since it stopped fetching, and returns their time. One that only had to

@@ -86,9 +86,11 @@ std::string relaxed(std::string_view name) { return without_any(lower_case(name)
 std::string expanded(std::string value, const std::string& java, const Properties& all,
                      Notes& notes) {
   constexpr int kPlaceholdersMax = 8;
-  const std::string config = java.substr(java.find('.') + 1);  // Streams has prefixes
-  if (!scenario::owner_of(java) && !scenario::owner_of(config) && java != "application.id")
-    return value;
+  std::string_view config = java;
+  for (const std::string_view prefix : {"main.", "consumer.", "producer."}) {  // of Streams
+    if (config.starts_with(prefix)) config.remove_prefix(prefix.size());
+  }
+  if (!scenario::owner_of(std::string(config)) && java != "application.id") return value;
   for (int i = 0; i < kPlaceholdersMax; ++i) {
     const std::size_t from = value.rfind("${"), to = value.find('}', from);
     if (to == std::string::npos) break;
@@ -133,10 +135,12 @@ std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
   }
   std::map<std::string, SpringSection> sections;
   bool others = false;
+  std::string application;
   for (const live::PropertyLine& entry : entries) {
     const std::string whole = dotted_name(entry.name);
     if (!whole.starts_with(kSpringPrefix)) {
       others = true;
+      if (whole == "spring.application.name") application = entry.value;
       continue;
     }
     const std::string name = whole.substr(kSpringPrefix.size());
@@ -155,15 +159,18 @@ std::optional<ClientFile> from_spring(Entries entries, Notes& notes) {
   if (sections.empty()) return std::nullopt;
   if (others) notes.add(Notes::Kind::kLeftOut, "entries outside spring.kafka");
   const SpringSection& shared = sections[""];
-  if (const auto streams = sections.extract("streams.")) {
+  const SpringSection streams = std::move(sections["streams."]);
+  if (streams.named.contains("application.id") || !streams.properties.empty()) {
     if (!sections.contains("producer.") && !sections.contains("consumer.")) {
-      Properties given = streams.mapped().over(shared).given;
-      if (const auto name = all.find("spring.application.name"); name != all.end())
-        given.emplace("application.id", name->second);
+      Properties given = streams.over(shared).given;
+      if (!application.empty() && !given.contains("application.id"))
+        given["application.id"] = expanded(application, "application.id", all, notes);
       return by_kind_or_prefix(std::move(given), notes);
     }
     notes.add(Notes::Kind::kLeftOut,
               "spring.kafka.streams beside other clients; give it a file of its own");
+  } else {
+    sections[""].named.insert(streams.named.begin(), streams.named.end());
   }
   const auto is_for = [&](const char* section, scenario::ConfigKind kind) {
     return sections.contains(section) ||

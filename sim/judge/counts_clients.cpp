@@ -117,6 +117,13 @@ std::string_view Counter::missing_measure(const Filter& filter) const {
   if (name.ends_with("write latency") && within(filter)["acked"] == 0) return "acknowledged record";
   if (name.ends_with("end-to-end latency") && within(filter)["consumed"] == 0)
     return "delivered record";
+  if (name == "keys reordered") {
+    const std::set<history::WriterId> keyless = run_.clients().keyless_writers();
+    for (history::WriterId id = 0; id < run_.history().writers().size(); ++id) {
+      if (!keyless.contains(id) && has_topic(filter, run_.history().writers()[id].topic)) return "";
+    }
+    return "record with a key";
+  }
   if (name != "seconds without offset commits") return "";
   for (const auto& [ref, partition] : run_.history().partitions()) {
     for (const auto& [id, reading] : partition.readings) {

@@ -88,14 +88,14 @@ ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver
   for (const auto& [node, index] : driver.roster().client_of) {
     const scenario::Client& model = driver.plan().model.clients[index];
     Client& client = clients_[node.value()];
+    client.mirrors = model.part == scenario::ClientPart::kMirror;
+    client.transfers = model.kind == scenario::ClientKind::kTransfers;
     if (model.kind != scenario::ClientKind::kConsumer) {
       client.writer = history_.add_writer(node.value(), model.topic);
-      client.mirrors = model.part == scenario::ClientPart::kMirror;
-      if (!model.keys && model.kind != scenario::ClientKind::kTransfers && !client.mirrors)
-        client.keys_from = model.topics;
+      if (!model.keys && !client.transfers && !client.mirrors) client.keys_from = model.topics;
       if (const ProducerConfig* config = producer_config(world, node);
-          config != nullptr && config->partitioner_ignore_keys)
-        keys_.ignores_keys(model.topic);
+          client.mirrors || (config != nullptr && config->partitioner_ignore_keys))
+        keys_.watch(model.topic);
     }
     // An application that makes transfers reads only to restore its balances.
     if (model.kind != scenario::ClientKind::kConsumer && model.group.empty()) continue;
@@ -123,7 +123,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
   const workload::History* own = application->history();
   if (own == nullptr) return follow_resets(event);
   Client& client = clients_[event.node.value()];
-  if (own->begun() > client.begun) count_sent(*own, client, event.time);
+  if (own->begun() > client.begun) count_sent(*own, event.node, event.time);
   if (client.reader) {
     Instant& since = to_reader_[*client.reader].since;
     if (since == kNever && event.input != nullptr) since = event.time;
@@ -272,13 +272,18 @@ std::set<history::WriterId> ClientFeed::keyless_writers() const {
 }
 
 // An application numbers its records without gaps.
-void ClientFeed::count_sent(const workload::History& own, Client& client, Instant now) {
+void ClientFeed::count_sent(const workload::History& own, NodeIndex node, Instant now) {
+  Client& client = clients_[node.value()];
   history_.writer(*client.writer).sent += static_cast<std::int64_t>(own.begun() - client.begun);
   client.begun = own.begun();
   if (own.open().empty()) return;
   const workload::Uid last = own.open().back().uid;
   const std::size_t application = workload::application_of(last);
-  if (application >= sent_.size()) sent_.resize(application + 1);
+  if (application >= sent_.size()) {
+    sent_.resize(application + 1);
+    senders_.resize(application + 1);
+  }
+  senders_[application] = node;
   const std::uint64_t oldest = workload::counter_of(own.open().front().uid);
   while (sent_[application].size() <= workload::counter_of(last)) {
     sent_[application].add(now, oldest);
@@ -290,6 +295,20 @@ std::optional<Instant> ClientFeed::sent_at(workload::Uid uid) const {
   const std::uint64_t counter = workload::counter_of(uid);
   if (application >= sent_.size() || counter >= sent_[application].size()) return std::nullopt;
   return sent_[application].at(counter);
+}
+
+// The copiers of a group take over each other's inputs, so they are one source. `transfers` writes
+// one key to all partitions on purpose.
+std::optional<KeyOrder::Place> ClientFeed::place_of(workload::Uid uid) const {
+  constexpr std::uint32_t kFirstGroup = 1U << 16;
+  const std::uint16_t application = workload::application_of(uid);
+  const std::optional<NodeIndex> node =
+      application < senders_.size() ? senders_[application] : std::nullopt;
+  const Client* sender = node ? &clients_[node->value()] : nullptr;
+  if (sender != nullptr && sender->transfers) return std::nullopt;
+  if (const auto sent = sender != nullptr && sender->reader ? sent_at(uid) : std::nullopt)
+    return KeyOrder::Place{kFirstGroup + *sender->reader, sent->ns};
+  return KeyOrder::Place{application, static_cast<std::int64_t>(workload::counter_of(uid))};
 }
 
 void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, Client& client) {
@@ -401,7 +420,8 @@ void ClientFeed::look(const Scene& scene) {
     Client& client = clients_[i];
     if (client.writer) {
       // An application begins a record before its client has an event for it.
-      count_sent(*scene.world.application(NodeIndex(i))->history(), client, scene.world.now());
+      count_sent(*scene.world.application(NodeIndex(i))->history(), NodeIndex(i),
+                 scene.world.now());
       look_at_producer(scene, NodeIndex(i), *client.writer);
     }
     if (client.processes_since) follow_poll(scene, NodeIndex(i), client);

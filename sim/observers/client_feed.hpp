@@ -56,7 +56,7 @@ class ClientFeed {
 
  private:
   struct Client {
-    bool mirrors = false;
+    bool mirrors = false, transfers = false;
     std::optional<history::WriterId> writer;
     std::optional<history::ReaderId> reader;
     // Empty if it makes keys; else the topics from which it copies them.
@@ -100,7 +100,7 @@ class ClientFeed {
   void follow_leader(const Scene& scene, PartitionRef ref);
   void name_partitions(const checkers::ClusterState& state, Instant now);
 
-  void count_sent(const workload::History& own, Client& client, Instant now);
+  void count_sent(const workload::History& own, NodeIndex node, Instant now);
   void abandon_poll(const workload::Application& member, Client& client);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
   void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,
@@ -125,15 +125,17 @@ class ClientFeed {
   void follow_commits(const Scene& scene, const world::EventView& event, Client& client);
   void look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer);
   [[nodiscard]] std::optional<Instant> sent_at(workload::Uid uid) const;
+  [[nodiscard]] std::optional<KeyOrder::Place> place_of(workload::Uid uid) const;
 
   history::History history_;
   Instant last_look_{0};
   CommitWaits transactions_{history::kStall};
   KeyOrder keys_;
-  std::vector<Client> clients_;              // by node
-  std::vector<SendTimes> sent_;              // by application
-  std::map<CommandId, std::string> resets_;  // the groups whose offsets are being reset
-  std::map<CommandId, bool> moved_;          // by reset that was written: it changed an offset
+  std::vector<Client> clients_;                    // by node
+  std::vector<SendTimes> sent_;                    // by application
+  std::vector<std::optional<NodeIndex>> senders_;  // the same
+  std::map<CommandId, std::string> resets_;        // the groups whose offsets are being reset
+  std::map<CommandId, bool> moved_;  // by reset that was written: it changed an offset
   // At the site of a mirror, the last offsets that no member committed.
   std::map<std::pair<GroupRef, PartitionRef>, Offset> checkpoints_;
   std::map<std::pair<history::ReaderId, PartitionRef>, Rewind> rewinds_;

@@ -282,7 +282,8 @@ void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollRe
   for (const client::PolledBatch& batch : result.batches) {
     if (const auto rewind = rewinds_.find({*client.reader, batch.ref}); rewind != rewinds_.end())
       read_again(rewind->second, node, scene.world.now());
-    keys_.polled(history_, *client.reader, batch);
+    if (keys_.follows(batch.ref) && !client.mirrors)
+      keys_.polled(history_, *client.reader, batch, [this](auto uid) { return place_of(uid); });
     ranges_.clear();
     history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
     for (const history::Range& range : ranges_) {

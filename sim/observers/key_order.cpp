@@ -11,14 +11,13 @@ void KeyOrder::created(const history::History& history, PartitionRef ref) {
   const history::Partition& partition = history.partitions().at(ref);
   const PartitionRef first = history.partitions_of(partition.topic).front();
   if (history.partitions().at(first).created < partition.created ||
-      ignoring_.contains(partition.topic))
+      watched_.contains(partition.topic))
     topics_.try_emplace(ref.topic);
 }
 
 void KeyOrder::polled(const history::History& history, history::ReaderId reader,
-                      const client::PolledBatch& batch) {
-  const auto topic = topics_.find(batch.ref.topic);
-  if (topic == topics_.end()) return;
+                      const client::PolledBatch& batch, const PlaceOf& place_of) {
+  std::map<Key, Latest>& keys = topics_.at(batch.ref.topic);
   const history::Reading* reading = history.reading(reader, batch.ref);
   const LeaderEpoch epoch = batch.batch.partition_leader_epoch;
   protocol::RecordReader records(batch.batch);
@@ -28,11 +27,12 @@ void KeyOrder::polled(const history::History& history, history::ReaderId reader,
     const bool repeated = reading != nullptr &&
                           reading->deliveries.at({epoch, record.offset, record.offset + 1}).first !=
                               history::Deliveries::State::kUndelivered;
-    if (!uid || repeated) continue;
-    const Latest own{workload::counter_of(*uid), batch.ref.partition};
-    const Key key{reader, workload::application_of(*uid), hash_bytes(*record.key)};
-    Latest& latest = topic->second.try_emplace(key, own).first->second;
-    if (own.counter >= latest.counter) {
+    const std::optional<Place> place = uid && !repeated ? place_of(*uid) : std::nullopt;
+    if (!place) continue;
+    const Latest own{place->order, batch.ref.partition};
+    Latest& latest =
+        keys.try_emplace({reader, place->source, hash_bytes(*record.key)}, own).first->second;
+    if (own.order >= latest.order) {
       latest = own;
     } else if (own.partition != latest.partition) {
       ++reordered_[{reader, batch.partition.topic}];

@@ -75,14 +75,14 @@ class Timers(Case):
 
 class MetadataAge(Case):
     def test_it_is_tried_on_the_readers_of_a_new_partition_alone(self):
-        fresh = {'metadata.max.age.ms': 2000}
+        fresh = {'metadata.max.age.ms': 2400}
         grow = {'at': '20s', 'add partitions': {'topic': 't', 'partitions': 4}}
         result = run('--explain', phases=[{'chaos': '30s'}], faults=[grow],
                      clients=[producer(rate='100/s', keys={'uniform': [0, 99]},
                                        config={'metadata.max.age.ms': 500}),
                               member(name='w', config=fresh)])
         trial, = (one for one in result['experiments'] if one['setting'] == 'metadata.max.age.ms')
-        self.assertEqual(trial['set'], ['client:w:metadata.max.age.ms=333'])
+        self.assertEqual(trial['set'], ['client:w:metadata.max.age.ms=400'])
         self.assertLess(trial['after_s'], trial['before_s'] - 1)
 
 

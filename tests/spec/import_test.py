@@ -631,15 +631,19 @@ class Import(unittest.TestCase):
         self.assertIn('no value in the file: acks', self.notes)
 
     def test_spring_hands_its_configs_for_streams_to_both_clients(self):
-        plain = 'request.timeout.ms=9000\nproducer.acks=1\nsession.timeout.ms=12000\n'
-        spring = each_line(plain, 'spring.kafka.streams.properties.')
+        plain = 'request.timeout.ms=9000\nproducer.acks=1\nmain.consumer.max.poll.records=7\n'
+        spring = each_line(plain.replace('7', '${N:7}'), 'spring.kafka.streams.properties.')
         expected = self.clients_of(plain + 'application.id=app')
         self.assertEqual((expected[0]['acks'], expected[1]['group']), (1, 'app'))
         for name in ('spring.kafka.streams.application-id=app', 'spring.application.name=app',
+                     'SPRING_APPLICATION_NAME=${NAME:app}',
                      'SPRING_KAFKA_STREAMS_APPLICATIONID=${NAME:app}'):
             self.assertEqual(self.clients_of(spring + name), expected, name)
         self.clients_of(spring + 'spring.kafka.consumer.group-id=other')
         self.assertIn('spring.kafka.streams beside other clients', self.notes)
+        shared = each_line('group.id=g\nrequest.timeout.ms=9000', 'spring.kafka.properties.')
+        self.assertEqual(self.clients_of(shared + 'spring.kafka.streams.auto-startup=false'),
+                         self.clients_of(shared))
 
     def test_a_group_without_known_topics_is_kept_if_a_client_file_names_it(self):
         state = CLEAN + 'GROUP COORDINATOR (ID) ASSIGNMENT-STRATEGY STATE #MEMBERS\n'

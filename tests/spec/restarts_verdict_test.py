@@ -98,6 +98,13 @@ class ConsumerInRestartLoop(Case):
     def test_short_lives_count_together_without_the_time_between_them(self):
         self.assertAlmostEqual(self.stall(every=3000, down=2200), 10 * 0.8, delta=2)
 
+    def test_one_restart_between_two_long_polls_is_no_loop(self):
+        polls = {'fetch.min.bytes': 1_000_000, 'fetch.max.wait.ms': 400}
+        result = chaos([producer(rate='500/s'), member(name='w', static=True, config=polls)],
+                       {'at': '10s', 'for': '900ms', 'stop': 'client(w-1)'},
+                       cluster={'config': {'group.initial.rebalance.delay.ms': 0}})
+        self.assertEqual(result['counts']['seconds without reads'], 0)
+
     def test_lives_that_get_their_records_are_no_stall(self):
         self.assertEqual(self.stall(every=3000, down=2200, refused=False), 0)
 

@@ -260,6 +260,9 @@ class Sweeps(unittest.TestCase):
             self.assertEqual([one["seed"] for one in result["failures"]], wanted)
         _, result = self.sweep(self.mixed, "--seeds", "1..10", "--time", "1ns", *saved, code=2)
         self.assertEqual(result["seeds"], 0)
+        calm = (self.write("calm.json", CALM), "--seeds", "1..2", "--results", "calm.results")
+        self.sweep(*calm, code=0)
+        self.sweep(*calm, "--coverage", "--time", "1ns", code=2)
 
     def test_merge_notes_a_scenario_that_has_changed(self):
         self.run_program("sweep", self.mixed, "--seeds", "1..10", "--results", self.kept, code=1)
