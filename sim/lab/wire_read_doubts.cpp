@@ -36,6 +36,11 @@ void ReadDoubts::disconnected(NodeIndex client) {
   for (const auto& [start, asking] : asking_) {
     if (start.first == client) raise_if_untold(late_starts_, start, asking);
   }
+  loops_.ended(client, timestamps_.started(client));
+  for (const auto& [start, since] : leaderless_) {
+    if (start.first == client)
+      loops_.left_unread(client, timestamps_.started(client), start.second);
+  }
   contacts_.erase(client);
   const auto is_own = [client](const auto& one) { return one.first.first == client; };
   std::erase_if(asking_, is_own), std::erase_if(told_, is_own), std::erase_if(leaderless_, is_own);
@@ -230,6 +235,8 @@ void ReadDoubts::subscribed(history::ReaderId group, const std::set<std::string>
 void ReadDoubts::start_asked(NodeIndex client, PartitionRef ref) {
   const Instant now = run_.world().now();
   asking_.try_emplace({client, ref}, history::Period{now, now}).first->second.to = now;
+  // librdkafka may ask for the topic's metadata only a second later.
+  contacts_[client].topics.insert(run_.history().partitions().at(ref).topic);
 }
 
 void ReadDoubts::start_known(NodeIndex client, PartitionRef ref) {
@@ -266,6 +273,7 @@ Duration ReadDoubts::Position::behind_at(Instant now) const {
 void ReadDoubts::fetches(Ledger::Line line, const Source& source, Offset offset,
                          std::optional<std::uint32_t> rebalances) {
   const Instant now = run_.world().now();
+  loops_.fetches(source.client, source.reader, source.partition, offset);
   std::map<Ledger::Line, Position>& lines = positions_[source];
   Position& own = lines[line];
   if (own.offset != offset) own = {offset, {}, {}, own.behind_at(now)};
@@ -279,6 +287,7 @@ void ReadDoubts::fetches(Ledger::Line line, const Source& source, Offset offset,
 void ReadDoubts::add_to(run::Evidence& evidence) const {
   for (const auto& [member, polling] : polling_) add_hang(member, polling, evidence);
   for (const auto& [group, periods] : attended_) add_death(group, evidence);
+  loops_.add_to(evidence);
   // A last fetch or commit may have come since the last look.
   Unread unread = unread_;
   unread.look();

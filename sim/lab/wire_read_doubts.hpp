@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/impact/evidence.hpp"
+#include "sim/lab/read_loops.hpp"
 #include "sim/lab/wire_timestamps.hpp"
 #include "sim/lab/wire_unread.hpp"
 
@@ -107,6 +108,7 @@ class ReadDoubts {
   // By group: from a member's request until one asks to leave. The last may be open.
   std::map<history::ReaderId, std::vector<history::Period>> attended_;
   Unread unread_{run_};
+  ReadLoops loops_{run_};
   std::map<Ledger::Line, std::pair<Member, Instant>> leaves_;  // the last of `hangs` on each line
   std::map<Start, history::Period> asking_;  // from the first request to the last, without success
   // How long it asked for. A client that fetches nothing after the answer only watches offsets.

@@ -24,6 +24,19 @@ std::array<Work, 4> loops_of(const Work& work) {
   return {work, {kAnyWriter, work.second}, {work.first, topic}, {kAnyWriter, topic}};
 }
 
+// A test that counts acknowledgements or outputs notices records that were never sent.
+bool counts_records(const scenario::Expect& expect, const std::string& topic) {
+  const auto has_topic = [&topic](const scenario::Outputs& one) {
+    return std::ranges::count(one.to, topic) > 0;
+  };
+  const auto counts_acks = [&topic](const auto& limit) {
+    const scenario::CountName name = scenario::parse_count_name(limit.first).value();
+    return name.count->name == "acked" && (name.topic.empty() || name.topic == topic);
+  };
+  return std::ranges::any_of(expect.outputs, has_topic) ||
+         std::ranges::any_of(expect.at_least, counts_acks);
+}
+
 }  // namespace
 
 std::optional<history::Period> WireFeed::Writing::in_doubt(Instant until) const {
@@ -105,6 +118,12 @@ void WireFeed::process_ended(NodeIndex client) {
     if (!partition.deleted && ((wrote && last.unacked) || (active && cannot_connect(client, ref))))
       add_setback({last.writer, ref}, peer.started);
   }
+  std::set<std::string> unreached;
+  for (const PartitionRef ref : taken_up) {
+    if (now - peer.started > kLate && cannot_connect(client, ref))
+      unreached.insert(history().partitions().at(ref).topic);
+  }
+  for (const std::string& topic : unreached) unwritten_[topic].push_back(client.value());
 }
 
 // A producer that may not describe its topic fails each record itself.
@@ -152,7 +171,6 @@ void WireFeed::look_for_gap(const Attempt& attempt, const Writing& writing) {
   own = {std::max(own.longest, milliseconds(gap_ms)), own.records + gap_ms / spacing_ms - 1};
 }
 
-// A test that counts acknowledgements or outputs finds such records itself.
 void WireFeed::add_gaps_to(run::Evidence& evidence, const scenario::Expect& expect) const {
   for (const auto& [id, gaps] : gaps_) {
     const history::Writer& writer = run_.history().writers()[id];
@@ -162,16 +180,18 @@ void WireFeed::add_gaps_to(run::Evidence& evidence, const scenario::Expect& expe
         "given up about {} records before it sent them",
         run::client_name(run_, writer.client), writer.topic, in_seconds(gaps.longest, 1),
         gaps.records)));
-    const auto has_topic = [&writer](const scenario::Outputs& one) {
-      return std::ranges::count(one.to, writer.topic) > 0;
-    };
-    const auto counts_acks = [&writer](const auto& limit) {
-      const scenario::CountName name = scenario::parse_count_name(limit.first).value();
-      return name.count->name == "acked" && (name.topic.empty() || name.topic == writer.topic);
-    };
-    if (std::ranges::none_of(expect.outputs, has_topic) &&
-        std::ranges::none_of(expect.at_least, counts_acks))
+    if (!counts_records(expect, writer.topic))
       evidence.uncounted.push_back({"failed", writer.topic, "", {writer.client}, gaps.records});
+  }
+  for (const auto& [topic, clients] : unwritten_) {
+    if (!evidence.covers(topic) || counts_records(expect, topic)) continue;
+    evidence.uncounted.push_back({"failed", topic, "", clients, std::ssize(clients)});
+    evidence.remarks.push_back(printable(fmt::format(
+        "{}{} asked for {} and ended without a write while it could not reach a leader; if it is a "
+        "producer, it has given up its records",
+        run::client_name(run_, clients.front()),
+        clients.size() == 1 ? "" : fmt::format(", like {} more processes,", clients.size() - 1),
+        topic)));
   }
 }
 

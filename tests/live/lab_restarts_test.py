@@ -79,6 +79,9 @@ def test_a_producer_for_each_request_with_its_own_id(wrote_before):
         verdict = lab.judge(expect={'at most': {WRITES: (LIVES - 1) * DOWN_S - 1}})
         check(not verdict['as_expected'], verdict['report'])
         says(verdict['report'], LOOP)
+        for most, result in (LIVES - 1, 'inconclusive'), (LIVES, 'pass'):
+            limits = {'at most': {'failed': most, 'acked': int(wrote_before)}}
+            same(lab.judge(expect=limits)['verdict'], result)
 
 
 def test_a_consumer_that_a_watchdog_restarts():
@@ -86,13 +89,42 @@ def test_a_consumer_that_a_watchdog_restarts():
         place(lab, range(3))
         lab.fault({'error code': {'api': 'Fetch', 'from': 'client(billing)',
                                   'error': 'NOT_LEADER_OR_FOLLOWER'}})
-        for _ in range(8):
-            billing = member(lab, auto_offset_reset='earliest')
+        for _ in range(10):
+            billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
             eventually(lambda own=billing: own.poll(0.05) or own.assignment(), 'an assignment')
-            same(billing.poll(0.6), None)
+            same(billing.poll(0.5), None)
             billing.close()
+            time.sleep(0.25)
         verdict = lab.judge(expect={'at most': {'seconds without reads': 3}})
         check(verdict['counts']['seconds without reads'] > 3, verdict['report'])
+
+
+@with_each('refused', 'cut off', 'stored offset', 'served')
+def test_a_consumer_with_its_own_assignment_in_a_crash_loop(how):
+    def life(number):
+        reader = confluent_kafka.Consumer(config(
+            lab, f'reader-{number}' if how == 'cut off' else 'reader', group_id='billing',
+            bootstrap_servers=f'127.0.0.1:{follower}', enable_auto_commit=False))
+        offset = confluent_kafka.OFFSET_STORED if how == 'stored offset' else 0
+        reader.assign([confluent_kafka.TopicPartition('orders', 0, offset)])
+        if how == 'served':
+            read(reader, 3)
+        else:
+            if how != 'stored offset':
+                reader.list_topics('orders')
+            reader.poll(0.8)
+        reader.close()
+
+    with Lab() as lab:
+        place(lab, range(3))
+        follower = next(port for broker, port in lab.ports.items() if broker != lab.leader())
+        if how != 'served':
+            lab.fault(refuse('Fetch', 'NOT_LEADER_OR_FOLLOWER') if how == 'refused'
+                      else {'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
+        restarts(life)
+        verdict = lab.judge(expect={'at most': {'seconds without reads': 3}})
+        same(('a consumer of orders ended again' in verdict['report'], verdict['as_expected']),
+             (how != 'served', how == 'served'))
 
 
 def test_new_ids_that_reach_no_broker():

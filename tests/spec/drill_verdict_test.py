@@ -386,8 +386,9 @@ class RollingRestart(Case):
             self.assertAlmostEqual(wait, seconds, delta=1.5)
 
     def test_a_controlled_shutdown_is_tested_where_it_can_help(self):
-        topics = [{'name': name, 'assignment': [[1, 2, 3], [2, 3, 1], [3, 1, 2]],
-                   'config': {'min.insync.replicas': least}} for name, least in (('t', 2), ('u', 3))]
+        topics = [{'name': name, 'assignment': [[1, 2, 3], [2, 3, 1], [3, 1, 2]][:partitions],
+                   'config': {'min.insync.replicas': least}}
+                  for name, partitions, least in (('t', 1, 2), ('u', 3, 3))]
         clients = [producer(name, rate='10/s', keys={'uniform': [0, 999]}) for name in 'tu']
         text = report('restart', topics=topics, clients=clients,
                       cluster={'config': {'controlled.shutdown.enable': False}})
