@@ -9,6 +9,7 @@
 #include "engine/base/result.hpp"
 #include "sim/import/config_text.hpp"
 #include "sim/import/facts.hpp"
+#include "sim/scenario/config_names.hpp"
 
 namespace logarium::importer {
 
@@ -28,6 +29,10 @@ struct ClientFile {
 // Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
 [[nodiscard]] Result<Entries> logged_entries(const LoggedConfigs& logged);
 
+// Whether producers or consumers have the config, and the other kind does not.
+[[nodiscard]] bool is_only_of(scenario::ConfigKind kind, const std::string& name);
+// For neither kind if no name is a client's.
+[[nodiscard]] ClientFile by_kind(const Properties& given);
 // Connect and Streams name a client's configs "producer.acks". Streams gives its clients the others
 // too, and a Connect worker keeps them, with its group.id, to itself.
 [[nodiscard]] ClientFile by_kind_or_prefix(Properties given, Notes& notes);

@@ -9,32 +9,6 @@ namespace {
 
 using scenario::ConfigKind;
 
-bool is_only_of(ConfigKind kind, const std::string& name) {
-  const bool producers = scenario::has_config(ConfigKind::kProducer, name);
-  return producers != scenario::has_config(ConfigKind::kConsumer, name) &&
-         producers == (kind == ConfigKind::kProducer);
-}
-
-// For neither kind if no name is a client's.
-ClientFile by_kind(const Properties& given) {
-  bool writes = false, reads = false, either = false;
-  for (const auto& [name, value] : given) {
-    // Both of Kafka's clients have both socket buffers.
-    if (name == "send.buffer.bytes" || name == "receive.buffer.bytes") {
-      either = true;
-      continue;
-    }
-    writes = writes || name.ends_with(".serializer") || is_only_of(ConfigKind::kProducer, name);
-    reads = reads || name.ends_with(".deserializer") || is_only_of(ConfigKind::kConsumer, name);
-    either = either || name == "bootstrap.servers" || name == "metadata.broker.list" ||
-             name == "security.protocol" || scenario::has_config(ConfigKind::kProducer, name);
-  }
-  ClientFile out;
-  if (writes || (either && !reads)) out.producer = ClientConfigs{given};
-  if (reads || (either && !writes)) out.consumer = ClientConfigs{given};
-  return out;
-}
-
 // The configs of that kind of client behind these prefixes, of which the first decides. Other names
 // with such a prefix are an application's own.
 Properties take_prefixed(Properties& given, ConfigKind kind,
@@ -53,6 +27,31 @@ Properties take_prefixed(Properties& given, ConfigKind kind,
 }
 
 }  // namespace
+
+bool is_only_of(ConfigKind kind, const std::string& name) {
+  const bool producers = scenario::has_config(ConfigKind::kProducer, name);
+  return producers != scenario::has_config(ConfigKind::kConsumer, name) &&
+         producers == (kind == ConfigKind::kProducer);
+}
+
+ClientFile by_kind(const Properties& given) {
+  bool writes = false, reads = false, either = false;
+  for (const auto& [name, value] : given) {
+    // Both of Kafka's clients have both socket buffers.
+    if (name == "send.buffer.bytes" || name == "receive.buffer.bytes") {
+      either = true;
+      continue;
+    }
+    writes = writes || name.ends_with(".serializer") || is_only_of(ConfigKind::kProducer, name);
+    reads = reads || name.ends_with(".deserializer") || is_only_of(ConfigKind::kConsumer, name);
+    either = either || name == "bootstrap.servers" || name == "metadata.broker.list" ||
+             name == "security.protocol" || scenario::has_config(ConfigKind::kProducer, name);
+  }
+  ClientFile out;
+  if (writes || (either && !reads)) out.producer = ClientConfigs{given};
+  if (reads || (either && !writes)) out.consumer = ClientConfigs{given};
+  return out;
+}
 
 ClientFile by_kind_or_prefix(Properties given, Notes& notes) {
   const Properties of_producer =

@@ -11,6 +11,8 @@
 
 namespace logarium::lab {
 
+using world::NodeIndex;
+
 class ReadLoops {
  public:
   // REQUIRES: it outlives this.
