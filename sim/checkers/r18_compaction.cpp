@@ -248,11 +248,20 @@ class Compaction final : public CheckerOf<Compaction> {
          fmt::format("the record at offset {} was removed before that",
                      removed_within(lag_ms)->first.value()));
   }
-  void remember_versions(const PartitionState& partition, const note::SegmentCompacted& one,
+  // The record was lost, or the marker that decided on it.
+  static bool is_lost(const ClusterState& state, const PartitionState& partition, Offset offset) {
+    const TransactionLedger& ledger = state.transactions();
+    return partition.rewritten(offset) ||
+           (!partition.cuts.empty() &&
+            (ledger.outcome_at(partition, offset) == note::TransactionOutcome::kAborted ||
+             ledger.damage(partition, offset) == Excuse::kLostRecords));
+  }
+  void remember_versions(const ClusterState& state, const note::SegmentCompacted& one,
                          Offset log_start, const KeptRecords& records) {
+    const PartitionState& partition = *state.find(one.partition);
     auto& [all, complete_below] = versions_[partition.ref];
     for (const auto& [offset, record] : records) {
-      if (record.key && (offset >= complete_below || partition.rewritten(offset)))
+      if (record.key && (offset >= complete_below || is_lost(state, partition, offset)))
         all.push_back({offset, *record.key, record.uid, !record.value});
     }
     if (one.base <= std::max(complete_below, log_start))
@@ -328,7 +337,7 @@ class Compaction final : public CheckerOf<Compaction> {
       return;
     }
     const KeptRecords &before = cleaned.before, &after = cleaned.after;
-    remember_versions(partition, one, log.log_start(), before);
+    remember_versions(state, one, log.log_start(), before);
     // KIP-534: a tombstone's time runs from the start of the pass that met it.
     const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());
     // The config may change during a pass. The cleaner uses it whenever it reads a tombstone.
@@ -454,20 +463,13 @@ class Compaction final : public CheckerOf<Compaction> {
   // whose commit marker was. It may also have removed a record whose abort marker was lost.
   Values without_lost(Values values, const Values& of_leader, const ClusterState& state,
                       const PartitionState& partition) const {
-    const auto is_lost = [&](Offset offset) {
-      return partition.rewritten(offset) ||
-             (!partition.cuts.empty() &&
-              (state.transactions().outcome_at(partition, offset) ==
-                   note::TransactionOutcome::kAborted ||
-               state.transactions().damage(partition, offset) == Excuse::kLostRecords));
-    };
     if (const auto met = versions_.find(partition.ref); met != versions_.end()) {
       for (const Version& one : met->second.all) {
-        if (is_lost(one.offset)) values.erase(one.key);
+        if (is_lost(state, partition, one.offset)) values.erase(one.key);
       }
     }
     for (const auto& [key, value] : of_leader) {
-      if (is_lost(value.first)) values.erase(key);
+      if (is_lost(state, partition, value.first)) values.erase(key);
     }
     return without_deleted(std::move(values), partition.ref);
   }

@@ -96,7 +96,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
                      findings,
                      state.node(replica.node).rot_in(partition)};
         check_stable_offset(c);
-        check_aborted(c);
+        check_aborted(c, highest_start(state, replica.node, *log));
       }
     }
   }
@@ -120,8 +120,10 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     Findings& findings;
     bool rot = false;
 
-    [[nodiscard]] bool excused(const Property& property, Offset offset) const {
-      const auto excuse = rot ? Excuse::kBitRot : ledger.damage(partition, offset);
+    [[nodiscard]] bool excused(const Property& property, Offset offset, bool lost = false) const {
+      const auto excuse = rot    ? Excuse::kBitRot
+                          : lost ? Excuse::kLostRecords
+                                 : ledger.damage(partition, offset);
       return findings.excuse(property, excuse, {at.event, partition.ref, offset, name_of(replica)});
     }
   };
@@ -199,7 +201,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
           fmt::format("{}", expected.value()),
           fmt::format("{}", c.log.last_stable_offset().value()), records_of(c.partition)});
   }
-  static void check_aborted(const Case& c) {
+  static void check_aborted(const Case& c, Offset highest_start) {
     const Offset from = std::max(c.log.log_start(), c.partition.compacted_below);
     std::set<Offset> indexed;
     for (const auto& one : c.log.segments().aborted(from, c.log.log_end()))
@@ -208,7 +210,9 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       const bool aborted = bracket.outcome == TransactionOutcome::kAborted;
       if (bracket.first < from || !bracket.marker || indexed.contains(*bracket.marker) == aborted)
         continue;
-      if (c.excused(kRecovery, bracket.first)) continue;
+      // A follower does not truncate lost records below the log start. A crash may bring them back.
+      const bool returned = bracket.first < highest_start && c.partition.rewritten(bracket.first);
+      if (c.excused(kRecovery, bracket.first, returned)) continue;
       tell(kRecovery, c.at, c.findings,
            {fmt::format("the index of aborted transactions of {} on {} does not match its log",
                         name_of(c.partition.ref), name_of(c.replica)),
