@@ -91,7 +91,8 @@ struct Facts {
   std::optional<bool> elr;                                 // if a source states it
   bool lines_with_elr = false, lines_without_elr = false;  // of kafka-topics
   Properties server_config;                                // of brokers whose id is not known
-  std::optional<Properties> controller_config;             // from the files of separate controllers
+  Properties inherited;  // static configs of the broker that has listed those of a topic
+  std::optional<Properties> controller_config;  // from the files of separate controllers
   // They override the other sources, in any order of the files.
   Properties dynamic_defaults;
   std::map<std::string, Properties> topic_configs;  // from kafka-configs

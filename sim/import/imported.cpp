@@ -38,7 +38,10 @@ Result<> set_racks(Facts& facts, const std::vector<std::string>& racks) {
         continue;
       }
       if (!facts.brokers.contains(*id))
-        facts.notes.add(Notes::Kind::kAssumed, "brokers that only --rack names", std::string(word));
+        facts.notes.add(Notes::Kind::kAssumed,
+                        "brokers that only --rack names; an id counts as a controller only if "
+                        "--server-properties lists it as a voter",
+                        std::string(word));
       std::string& rack = facts.brokers[*id].rack;
       if (!rack.empty() && rack != name) {
         facts.notes.add(Notes::Kind::kMapped, "--rack replaces the broker.rack of brokers",

@@ -185,6 +185,15 @@ TextLines lines_of(const std::vector<Piece>& pieces, const std::vector<std::size
   return out;
 }
 
+// The first config of this source among the synonyms, or none.
+Properties synonym_from(std::string_view source, std::string_view synonyms) {
+  const std::size_t at = synonyms.find(source);
+  if (at == kNowhere) return {};
+  const std::string_view rest = synonyms.substr(at + source.size());
+  const std::size_t next = rest.find("_CONFIG:");
+  return configs_in(rest.substr(0, next == kNowhere ? rest.find('}') : rest.rfind(',', next)));
+}
+
 // "a=1 sensitive=false synonyms={SOURCE:a=1, ...}", in which the first source is the one in force.
 void add_entry(std::string_view entry, Title& title) {
   const std::size_t equals = entry.find('='), end = entry.find(kSensitive, equals);
@@ -200,14 +209,13 @@ void add_entry(std::string_view entry, Title& title) {
                         : source.starts_with("DEFAULT_")        ? to.defaults
                                                                 : to.others;
   configs[std::string(entry.substr(0, equals))] = value;
-  // A broker's own value hides the default of the others, which its synonyms show.
+  // Synonyms show the brokers' configs under their own names, also where another value hides them.
   constexpr std::string_view kOfAll = "DYNAMIC_DEFAULT_BROKER_CONFIG:";
-  const std::size_t at = source.find(kOfAll);
-  if (to.kind != Listing::Kind::kBroker || at == kNowhere || at == 0) return;
-  std::string_view hidden = source.substr(at + kOfAll.size());
-  const std::size_t next = hidden.find("_CONFIG:");
-  hidden = hidden.substr(0, next == kNowhere ? hidden.find('}') : hidden.rfind(',', next));
-  to.of_all_brokers.merge(configs_in(hidden));
+  if (to.kind == Listing::Kind::kBroker && !source.starts_with(kOfAll))
+    to.of_all_brokers.merge(synonym_from(kOfAll, source));
+  if (to.kind != Listing::Kind::kTopic) return;
+  to.inherited_dynamic.merge(synonym_from(kOfAll, source));
+  to.inherited_static.merge(synonym_from("STATIC_BROKER_CONFIG:", source));
 }
 
 // The line behind an entry that a terminal may have wrapped, and its text.

@@ -17,6 +17,8 @@ struct Listing {
   std::string name;  // of a broker or topic
   // By their source. Only `--all` lists those that are not `own`; `others` are static.
   Properties own = {}, of_all_brokers = {}, defaults = {}, others = {};
+  // The brokers' configs that the synonyms of a topic's configs show.
+  Properties inherited_dynamic = {}, inherited_static = {};
 };
 
 // Empties their lines in `text`, so that all other lines keep their numbers.

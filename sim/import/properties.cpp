@@ -180,11 +180,18 @@ Result<> add_listing(Listing listing, const std::string& file, Facts& facts) {
       listing.own.merge(listing.of_all_brokers);
       replace(facts.dynamic_defaults, ConfigKind::kServer, listing.own);
       break;
-    case Listing::Kind::kTopic:
+    case Listing::Kind::kTopic: {
+      Notes repeated;  // the topic's names get these notes
+      override_configs(facts.dynamic_defaults,
+                       usable_configs(ConfigKind::kServer, listing.inherited_dynamic, repeated),
+                       facts.notes);
+      facts.inherited.merge(
+          usable_configs(ConfigKind::kServer, listing.inherited_static, repeated));
       listing.own.merge(listing.of_all_brokers);
       listing.own.merge(listing.others);
       replace(facts.topic_configs[listing.name], ConfigKind::kTopic, listing.own);
       break;
+    }
     case Listing::Kind::kQuotas:
       for (const auto& [name, value] : listing.own)
         facts.notes.add(Notes::Kind::kLeftOut, kQuotas, name);

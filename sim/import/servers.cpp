@@ -98,9 +98,11 @@ void set_controllers(Facts& facts, scenario::Cluster& cluster) {
     return;
   }
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    facts.notes.add(Notes::Kind::kMapped,
-                    "only some controllers are brokers, so all become separate processes",
-                    fmt::format("{} is controller({})", ids[i], usual[i]));
+    facts.notes.add(
+        Notes::Kind::kMapped,
+        "only some controllers are brokers, so all become separate processes, which survive "
+        "the loss of a single broker",
+        fmt::format("{} is controller({})", ids[i], usual[i]));
   }
 }
 
@@ -160,10 +162,13 @@ void note_unknown_of_brokers(Facts& facts) {
   Notes& notes = facts.notes;
   if (!racks) notes.add(Notes::Kind::kAssumed, "brokers are in no rack; --rack names racks");
   if (!configs && facts.server_config.empty()) {
-    notes.add(Notes::Kind::kAssumed,
-              count([](const BrokerFacts& one) { return !one.dynamic.empty(); }) > 0
-                  ? "apart from their dynamic configs, brokers have Kafka 4's defaults"
-                  : "brokers have Kafka 4's default configs");
+    notes.add(
+        Notes::Kind::kAssumed,
+        !facts.inherited.empty()
+            ? "apart from the configs that kafka-configs lists, brokers have Kafka 4's defaults"
+        : count([](const BrokerFacts& one) { return !one.dynamic.empty(); }) > 0
+            ? "apart from their dynamic configs, brokers have Kafka 4's defaults"
+            : "brokers have Kafka 4's default configs");
     note_inherited_configs(facts);
   }
   for (const auto& [id, broker] : facts.brokers) {
@@ -239,6 +244,8 @@ Properties common_config(const Facts& facts) {
   Properties out = facts.controller_config.value_or(Properties{});
   if (shared) out.insert(shared->begin(), shared->end());
   out.insert(facts.server_config.begin(), facts.server_config.end());
+  if (!shared && facts.in_broker_files.empty())
+    out.insert(facts.inherited.begin(), facts.inherited.end());
   return out;
 }
 

@@ -189,6 +189,18 @@ class KafkaConfigs(unittest.TestCase):
         self.assertEqual((cluster['config'], cluster['per broker'][0]['config']),
                          ({MIN_ISR: 2}, {MIN_ISR: 3}))
 
+    def test_the_brokers_get_what_a_topic_inherits_from_them(self):
+        hours = ('  retention.ms=7200000 sensitive=false synonyms={STATIC_BROKER_CONFIG:'
+                 'log.retention.hours=2, DEFAULT_CONFIG:log.retention.hours=168}\n')
+        other = 'node.id=7\nlog.retention.ms=1000\n'
+        for source, servers, wanted in (('STATIC_BROKER', [], (2, 2)),
+                                        ('STATIC_BROKER', [other], (None, None)),
+                                        ('DYNAMIC_DEFAULT_BROKER', [FILE], (2, None)),
+                                        ('DYNAMIC_TOPIC', [], (None, 2))):
+            listed = 'All configs for topic pay_in are:\n' + entry(MIN_ISR, 2, source) + hours
+            config = self.imported(CLEAN + listed, servers=servers)['cluster']['config']
+            self.assertEqual((config.get(MIN_ISR), config.get('log.retention.hours')), wanted)
+
     def test_what_is_left_out_is_named_and_no_secret(self):
         self.imported(CLEAN + OF_TOPIC.replace('pay_in', 'gone')
                       + "Quota configs for client-id 'app' are producer_byte_rate=1024.0\n"
