@@ -324,6 +324,8 @@ class FailureList {
     if (down.ns > 0)
       failure.detail +=
           fmt::format(", down for {} unless a \"start time\" is set", seconds_text(down));
+    if (down.ns == 0 && start_time.ns == 0)
+      failure.detail += ", back at once unless a \"start time\" is set";
     for (const auto& [id, controller] : layout_.controllers) {
       failure.faults.push_back(fault_at<faults::Restart>(failure.chaos, {controller_target(id)}));
       failure.chaos = failure.chaos + start_time + kPerController;

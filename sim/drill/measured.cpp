@@ -149,7 +149,7 @@ std::vector<history::Period> without_batching(const Impact::Wait& wait) {
   for (const Impact::Stretch& one : wait.stretches) {
     const auto& phases = one.phases;
     for (std::size_t i = 0; i < phases.size(); ++i) {
-      if (phases[i].cause != run::Why::kFetchWait && phases[i].cause != run::Why::kLinger)
+      if (!is_batching(phases[i].cause))
         out.push_back({phases[i].from, i + 1 < phases.size() ? phases[i + 1].from : one.to});
     }
   }
@@ -157,21 +157,27 @@ std::vector<history::Period> without_batching(const Impact::Wait& wait) {
 }
 
 // Of the waits within a tenth of the longest, the one whose main cause cost all clients most time.
+// Batching counts only if nothing else makes a client wait.
 const Impact::Wait* typical_longest(const Impact& impact) {
   std::map<run::Why, Duration> costs;
-  Duration longest;
+  Duration longest, longest_outage;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string&, auto) {
     longest = std::max(longest, wait.total);
+    longest_outage = std::max(longest_outage, wait.total - wait.batching());
     for (const Impact::Reason& reason : wait.reasons)
       costs[reason.cause.why] = costs[reason.cause.why] + reason.lasted;
   });
+  const auto is_long = [&](const Impact::Wait& wait) {
+    return longest_outage > history::kStall
+               ? (wait.total - wait.batching()) * 10 >= longest_outage * 9
+               : wait.total * 10 >= longest * 9;
+  };
   const auto rank = [&costs](const Impact::Wait& wait) {
     return std::pair(costs.at(wait.reasons.front().cause.why), wait.total);
   };
   const Impact::Wait* best = nullptr;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string&, auto) {
-    if (wait.total * 10 >= longest * 9 && (best == nullptr || rank(wait) > rank(*best)))
-      best = &wait;
+    if (is_long(wait) && (best == nullptr || rank(wait) > rank(*best))) best = &wait;
   });
   return best;
 }

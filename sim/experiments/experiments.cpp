@@ -34,9 +34,10 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
                                               kScopes[static_cast<std::size_t>(advice.scope)],
                                               advice.setting, value_text(advice, value))};
   if (!advice.bound.empty() &&
-      value < scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
-                                      std::string(advice.bound)))
-    out.push_back(fmt::format("broker:{}={}", advice.bound, value));
+      value / advice.bound_divisor < scenario::config_number(resolved.cluster.config,
+                                                             scenario::ConfigKind::kServer,
+                                                             std::string(advice.bound)))
+    out.push_back(fmt::format("broker:{}={}", advice.bound, value / advice.bound_divisor));
   if (!advice.partner.empty()) out.push_back(fmt::format("broker:{}={}", advice.partner, value));
   return out;
 }
@@ -55,6 +56,7 @@ bool waits(const scenario::Model& resolved, std::size_t index, const Impact::Wai
 struct Changes {
   bool blamed = false;     // one had the value that the report names
   bool wrong_way = false;  // one went further already
+  bool times_out = false;  // a consumer's fetch.max.wait.ms forbids the new request.timeout.ms
 };
 Changes changes_in(const scenario::Model& resolved, const scenario::Model& changed,
                    const Advice& advice, std::int64_t value) {
@@ -69,6 +71,9 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
       own = scenario::config_number(before, "reconnect.backoff.ms", own);
     out.blamed = out.blamed || own == advice.value;
     out.wrong_way = out.wrong_way || (own != value && (own < value) == (value < advice.value));
+    // Every fetch that the broker holds would time out.
+    if (name == "request.timeout.ms" && kind == ConfigKind::kConsumer && value < own)
+      out.times_out |= value <= scenario::config_number(before, kind, "fetch.max.wait.ms");
   };
   for (std::size_t i = 0; i < changed.clients.size(); ++i) {
     const scenario::Client &before = resolved.clients.at(i), &after = changed.clients[i];
@@ -129,10 +134,11 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
   const bool of_readers =
       advice.setting == "metadata.max.age.ms" &&
       (claim.list->waits == &Impact::unreadable || claim.list->waits == &Impact::longest_read);
-  if (advice.scope != Advice::Scope::kClient ||
-      (everywhere && !of_readers &&
-       !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
-    return everywhere;
+  if (advice.scope != Advice::Scope::kClient) return everywhere;
+  if (everywhere && !of_readers) {
+    const Changes all = changes_in(resolved, everywhere.value(), advice, value);
+    if (!all.wrong_way && !all.times_out) return everywhere;
+  }
   std::vector<std::string> each, one = experiment.settings;
   std::string kept;
   bool changes_blamed = false;
@@ -152,7 +158,9 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     }
     const Changes changes = changes_in(resolved, alone.value(), advice, value);
     if (changes.wrong_way && changes.blamed && waits(resolved, i, *claim.wait)) kept = name;
-    if (changes.wrong_way) continue;
+    if (changes.times_out && waits(resolved, i, *claim.wait))
+      return Error{fmt::format("it must stay above the fetch.max.wait.ms of {}", name)};
+    if (changes.wrong_way || changes.times_out) continue;
     changes_blamed = changes_blamed || changes.blamed;
     each.push_back(one.front());
   }
@@ -215,7 +223,14 @@ std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& mo
                                        const Finisher& finish, const Claim& claim) {
   const Impact::Wait& wait = *claim.wait;
   out.subject = claim.list->subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition));
-  out.before = wait.total;
+  // Batching fills whatever time an outage leaves, and would hide the gain.
+  const bool apart = wait.batching() > history::kStall && !is_batching(claim.reason->cause.why) &&
+                     claim.list->shown == nullptr;
+  const auto total_of = [apart](const Impact::Wait& one) {
+    return apart ? one.total - one.batching() : one.total;
+  };
+  out.before = total_of(wait);
+  if (apart) out.subject += ", apart from batching,";
   if (!changed) {
     out.problem = changed.error().message;
     return out;
@@ -228,11 +243,11 @@ std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& mo
   for (const Impact::Wait& same : after.impact.*claim.list->waits) {
     if (same.topic != wait.topic || same.partition != wait.partition || same.who != wait.who)
       continue;
-    out.after = same.total;
+    out.after = total_of(same);
     longest = longest_stretch(same);
   }
   if (const Duration moved = moved_wait(model, claim, before.impact, after.impact);
-      out.after < out.before && moved > out.after + history::kStall) {
+      !apart && out.after < out.before && moved > out.after + history::kStall) {
     out.subject = claim.list->subject(wait.who, wait.topic);
     out.after = moved;
     longest = longest_stretch(wait);

@@ -12,6 +12,7 @@
 #include "sim/impact/wait_lists.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/outcome/idle_faults.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::run {
 namespace {
@@ -62,17 +63,16 @@ void compare_waits(const Impact& before, const Impact& after, FaultExperiment& o
 // Counts of what became of records, and those that have a limit.
 void compare_counts(const scenario::Model& model, const Outcome& before, const Outcome& after,
                     FaultExperiment& out) {
-  const std::set<std::string> of_records = {
-      "lost",        "failed",       "skipped",         "undelivered",    "never processed",
-      "inputs lost", "stored twice", "delivered twice", "inputs doubled", "reordered",
-      "acked",       "consumed",     "keys reordered"};
   for (const auto& [name, from] : before.counts) {
     if (!after.counts.contains(name)) continue;
     const std::int64_t to = after.counts.at(name);
     const auto limit = model.expect.at_most.find(name);
     const bool crosses =
         limit != model.expect.at_most.end() && (from > limit->second) != (to > limit->second);
-    if (crosses || (of_records.contains(name) && std::max(from, to) * 2 > std::min(from, to) * 3))
+    const scenario::Count* count = scenario::find_count(name);
+    const bool of_records = name == "acked" || name == "consumed" ||
+                            (count != nullptr && count->has(scenario::Count::kHarm));
+    if (crosses || (of_records && std::max(from, to) * 2 > std::min(from, to) * 3))
       out.counts.push_back({name, from, to});
   }
 }

@@ -64,17 +64,16 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
         name.value().count->name != measured)
       out.side_effects.push_back("still not as expected: " + one.what);
   }
-  const auto compare = [&](const char* name, std::int64_t noise) {
+  const auto compare = [&](const std::string& name, std::int64_t noise) {
     if (!before.counts.contains(name) || !after.counts.contains(name)) return;
     const std::int64_t from = before.counts.at(name), to = after.counts.at(name);
     if (to > from + from / 2 + noise)
       out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
   };
-  for (const char* name : {"lost", "failed", "skipped", "never processed", "inputs lost",
-                           "stored twice", "reordered", "keys reordered"})
-    compare(name, 0);
-  compare("delivered twice", 10);
-  compare("aborted records", 10);
+  for (const scenario::Count& count : scenario::all_counts()) {
+    if (count.has(scenario::Count::kHarm))
+      compare(std::string(count.name), count.has(scenario::Count::kVaries) ? 10 : 0);
+  }
   for (const char* name : {"seconds without acks", "seconds without reads",
                            "seconds without commits", "seconds without offset commits"})
     compare(name, 5);

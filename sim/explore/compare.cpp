@@ -8,6 +8,7 @@
 #include "engine/base/ensure.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/sample_resolution.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -28,6 +29,7 @@ class Gathered {
     out_.story = variant.model.story;
     out_.settings = variant.settings;
     out_.sample = variant.model.sample;
+    if (out_.sample > 1) out_.spacing = scenario::resolution_of(variant.model).spacing;
   }
 
   void add(SeedResult one) {

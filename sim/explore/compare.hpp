@@ -34,7 +34,8 @@ struct Spread {
 struct VariantResult {
   std::string name, path, story;
   std::vector<std::pair<std::string, std::string>> settings;
-  std::int64_t sample = 1;     // one record in so many was simulated
+  std::int64_t sample = 1;  // one record in so many was simulated
+  Duration spacing;         // if sampled: between two records of the partition that gets the fewest
   bool may_miss_loss = false;  // in some seed
   std::uint64_t pass = 0, fail = 0, inconclusive = 0, as_expected = 0;
   std::map<std::string, Spread> counts;

@@ -402,15 +402,16 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   const auto fails = [&](std::size_t one) {
     return comparison.variants[one].spread("failed").median > 0;
   };
+  const std::string best = words_for(comparison, ranked.bests);
   if (felt.kind == FeltCount::Kind::kMilliseconds && std::ranges::any_of(ranked.bests, fails))
-    out.sentence += " That leaves out the sends that failed with it.";
+    out.sentence += fmt::format(" That leaves out the sends that failed with {}.", best);
   const auto reads_less = [&](std::size_t one) {
     return std::ranges::any_of(comparison.variants, [&](const VariantResult& other) {
       return is_above(records_read(other), records_read(comparison.variants[one]));
     });
   };
   if (felt.count == "p99 end-to-end latency" && std::ranges::any_of(ranked.bests, reads_less))
-    out.sentence += " Fewer records were read with it, and only those count.";
+    out.sentence += fmt::format(" Fewer records were read with {}, and only those count.", best);
   out.best = std::move(ranked.bests);
   return out;
 }
@@ -426,6 +427,13 @@ std::vector<std::string> caveats(const Comparison& comparison) {
         fmt::format("With {}, the exact run may lose records that the sample does not show: a "
                     "change of leader may have taken the last few.",
                     words_for(comparison, variants)));
+  }
+  const auto coarsest = std::ranges::max_element(comparison.variants, {}, &VariantResult::spacing);
+  if (coarsest->spacing > seconds(1)) {
+    out.push_back(
+        fmt::format("A partition gets a simulated record only every {}, so the sample may miss "
+                    "waits, and differences between them, of that length.",
+                    to_string(coarsest->spacing)));
   }
   variants = variants_with(comparison, "not recovered");
   if (!variants.empty()) {

@@ -98,7 +98,8 @@ std::string group_text(const SweepGroup& group, const std::string& path,
   if (small != nullptr) out += small_text(*small);
   // Of a run that crashes the simulator there is nothing to look at.
   if (group.property == kCrash || result.has_sites) return out;
-  if (small == nullptr || (small->file.empty() && group.failed)) {
+  // A scenario file cannot hold a seed of 2^62 or more.
+  if ((small == nullptr || (small->file.empty() && group.failed)) && group.cheapest >> 62U == 0) {
     out += fmt::format("  minimise it:   {} shrink {}\n", program, seed);
   }
   return out +

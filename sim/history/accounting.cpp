@@ -57,6 +57,8 @@ class Matcher {
     owners_[entry] = &write;
     if (partition_.deleted && write.outcome == Outcome::kAcked) {
       out_.writers[write.writer].deleted += write.records;
+      if (log_.stored[entry].kind == Stored::Kind::kUndecided)
+        out_.writers[write.writer].undecided += write.records;
     }
   }
 

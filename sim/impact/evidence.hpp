@@ -2,6 +2,7 @@
 // Evidence: what a lab gives the judge besides the run and its history. It is input to the verdict;
 // nobody changes an outcome afterwards.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -94,10 +95,16 @@ struct Evidence {
   std::vector<Uncounted> uncounted;
   // For how long a client could not reach its coordinator, and may have had something to commit.
   std::map<history::Committer, Duration> doubtful_commits;
-  std::vector<std::string> doubts;  // each makes the run inconclusive
+  std::set<history::Committer> uncovered;  // of other tests in a shared lab
+  std::vector<std::string> doubts;         // each makes the run inconclusive
   std::vector<std::string> remarks;
 
   [[nodiscard]] bool covers(const std::string& topic) const;
+  // True for none, too: work whose topics are unknown may belong to any test.
+  [[nodiscard]] bool covers_any(const std::set<std::string>& names) const {
+    return names.empty() ||
+           std::ranges::any_of(names, [this](const std::string& one) { return covers(one); });
+  }
 };
 
 // Names or patterns such as "t7-*"; none stand for all.

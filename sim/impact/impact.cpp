@@ -455,6 +455,7 @@ class ImpactFinder {
       keep(std::move(wait), out_.uncommitted);
     }
     for (const auto& [who, waiter] : run_.history().commit_waiters()) {
+      if (evidence_.uncovered.contains(who)) continue;
       const bool offsets = who.kind == history::Committer::Kind::kOffsets;
       Impact::Wait wait;
       wait.who = offsets ? client_name(run_, who.client) : who.key;
@@ -487,6 +488,14 @@ const Impact::Stretch& Impact::Wait::longest() const {
 bool Impact::Wait::stuck() const { return alone > kStall; }
 
 bool Impact::Wait::lingers() const { return !stuck() && reasons.front().cause.why == Why::kLinger; }
+
+Duration Impact::Wait::batching() const {
+  Duration sum;
+  for (const Reason& one : reasons) {
+    if (is_batching(one.cause.why)) sum = sum + one.lasted;
+  }
+  return sum;
+}
 
 // Records with acks=0 have no produce latency.
 bool Impact::has_slow_write() const {

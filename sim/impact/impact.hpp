@@ -61,6 +61,8 @@ struct Impact {
     [[nodiscard]] bool stuck() const;
     // Of a producer: whether it mostly waited for its batches to fill, which is no outage.
     [[nodiscard]] bool lingers() const;
+    // For how long it waited for a batch or a fetch to fill.
+    [[nodiscard]] Duration batching() const;
   };
   struct Latency {
     std::uint64_t records = 0;

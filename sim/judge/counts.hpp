@@ -36,6 +36,7 @@ class Counter {
   [[nodiscard]] std::string unknown_in(const scenario::CountName& name) const;
   // The kind of client that the count is about, if the run has none within the name; else empty.
   [[nodiscard]] std::string_view missing_client(const scenario::CountName& name) const;
+  [[nodiscard]] bool covers(GroupRef group) const;
 
  private:
   using Filter = scenario::CountName;
@@ -44,12 +45,14 @@ class Counter {
   [[nodiscard]] bool has_topic(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] bool has_client(const Filter& filter, history::ClientId client) const;
   [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;
-  [[nodiscard]] bool covers(GroupRef group) const;
   [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] bool concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
   [[nodiscard]] Evidence::DoubtfulRetries doubtful_retries(const Filter& filter) const;
+  [[nodiscard]] Duration doubt_of_held_records(const scenario::CountName& name) const;
+  [[nodiscard]] Duration time_in_calls(const history::Writer& writer) const;
+  [[nodiscard]] std::int64_t doubt_of_aborts(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_delivery(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_latency(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_replication(const scenario::CountName& name) const;

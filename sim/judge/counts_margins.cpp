@@ -28,6 +28,49 @@ std::int64_t Counter::unclaimed_records(const Filter& filter) const {
   return records;
 }
 
+// A simulated producer holds its records while a call of its transaction waits.
+Duration Counter::doubt_of_held_records(const scenario::CountName& name) const {
+  if (evidence_.real_clients) return {};
+  std::map<std::string, Duration> by_topic;
+  for (const auto& [id, longest] : evidence_.doubtful_latencies) {
+    const history::Writer& writer = run_.history().writers()[id];
+    if (has_topic(name, writer.topic) && has_client(name, writer.client))
+      by_topic[writer.topic] = std::max(by_topic[writer.topic], time_in_calls(writer));
+  }
+  WaitSum sum;
+  for (const auto& [topic, held] : by_topic) {
+    const std::size_t partitions = run_.history().destinations_of(topic).size();
+    for (std::size_t i = std::max<std::size_t>(partitions, 1); i > 0; --i) sum.add(held);
+  }
+  return name.count->name.starts_with("partition-") ? sum.all : sum.worst;
+}
+
+// For how long its transactions waited while none of its records did.
+Duration Counter::time_in_calls(const history::Writer& writer) const {
+  std::vector<history::Period> periods;
+  const auto add_waits_of = [&](const std::vector<Impact::Wait>& waits) {
+    for (const Impact::Wait& wait : waits) {
+      for (const Impact::Stretch& one : wait.stretches) {
+        if (one.client.value_or(wait.id) == writer.client) periods.push_back({one.from, one.to});
+      }
+    }
+    return history::time_covered(periods);
+  };
+  const Duration counted = add_waits_of(outcome_.impact.unacknowledged);
+  const Duration more = add_waits_of(outcome_.impact.uncommitted) - counted;
+  return more > history::kStall ? more : Duration{};
+}
+
+// A deleted partition gets no marker for the transactions that were open in it.
+std::int64_t Counter::doubt_of_aborts(const scenario::CountName& name) const {
+  std::int64_t records = 0;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (has_topic(name, one.sent.topic) && has_client(name, one.sent.client))
+      records += one.stored.undecided;
+  }
+  return records > 0 && any_transactional(name) ? records : 0;
+}
+
 // A producer with acks=0 does not wait, even if nothing that it sends is stored.
 Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   WaitSum in_vain;
@@ -134,7 +177,8 @@ std::int64_t Counter::doubt_of_latency(const scenario::CountName& name) const {
 
 std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
-    return whole_seconds(doubt_of_writes(name));
+    return whole_seconds(doubt_of_writes(name) + doubt_of_held_records(name));
+  if (name.count->name == "aborted records") return doubt_of_aborts(name);
   if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
     return unread_outputs(name);
   if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];

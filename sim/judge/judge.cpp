@@ -9,6 +9,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
+#include "engine/metadata/partition.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/foreign_server.hpp"
@@ -53,10 +54,12 @@ void add_ensure(Outcome& outcome, const Run& run) {
 
 // Partitions that nobody may lead for an explained reason. The budget leaves out the faults that
 // could do it, so under one there is no excuse.
-void add_unavailable(Outcome& outcome, const Run& run) {
+void add_unavailable(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (run.driver().kept_budget()) return;
   const checkers::ClusterState& state = run.suite().state();
   for (const checkers::PartitionState& partition : state.partitions()) {
+    const std::string& topic = partition.promise.name;
+    if (!evidence.covers(topic) && !metadata::is_internal(topic)) continue;
     if (auto found = checkers::explained_unavailability(state, run.world(), partition)) {
       outcome.unavailable.push_back(*std::move(found));
     }
@@ -137,6 +140,9 @@ std::optional<Reason> doubt_of(const Outcome& outcome, const Run& run, const Cou
                                const std::string& name, Bound bound, std::int64_t limit) {
   if (auto doubt = sampling_doubt(outcome, run.plan().model, name, bound, limit)) return doubt;
   const std::int64_t seen = outcome.counts.at(name);
+  if (auto doubt =
+          bound == Bound::kAtMost && seen <= limit ? lag_doubt(run, name, limit) : std::nullopt)
+    return doubt;
   const std::int64_t least =
       counter.least_of(scenario::parse_count_name(name).value()).value_or(seen);
   const bool at_most = bound == Bound::kAtMost;
@@ -416,7 +422,7 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
       result.violated = has_violation_of(outcome, std::string(result.id));
     }
   }
-  add_unavailable(outcome, run);
+  add_unavailable(outcome, run, evidence);
   name_findings(outcome, run);
   add_ensure(outcome, run);
 }
@@ -483,6 +489,9 @@ Outcome judge(const Run& run, const Evidence& given) {
     give_verdict(outcome, run, values, counter);
   }
   remove_unobserved(outcome, run);
+  std::erase_if(outcome.groups, [&counter](const GroupReport& one) {
+    return !counter.covers(group_ref(one.group));
+  });
   return outcome;
 }
 

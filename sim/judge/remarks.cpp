@@ -254,8 +254,9 @@ void add_narrow_limits(Outcome& outcome, const scenario::Expect& expect) {
   if (!impact.has_slow_read() && impact.longest_unread > stall * 2 + history::kStall * 5 &&
       !limits("longest unread"))
     outcome.remarks.push_back(fmt::format(
-        "a record was unread for {} s; a limit on seconds without reads leaves out the time in "
-        "which no consumer ran, and one on \"longest unread\" does not",
+        "a record was unread for {} s; a limit on seconds without reads leaves out a group's "
+        "first rebalance and the time in which no consumer ran, and one on \"longest unread\" does "
+        "not",
         in_seconds(impact.longest_unread, 1)));
   if (!impact.unreplicated.empty() && !limits("seconds without replication"))
     outcome.remarks.emplace_back(

@@ -103,6 +103,25 @@ Duration unseen_write_outage(const Outcome& outcome, const std::string& topic) {
   return most;
 }
 
+// TCP doubles the time between retransmissions. If one came right after a network partition, that
+// of the exact run, whose wait begins earlier, may come just before the end and be lost.
+Duration missed_retransmission(const Outcome& outcome, const scenario::Model& model) {
+  Duration most;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
+    const Duration slack = milliseconds(200) + scenario::producer_spacing(model, wait.topic);
+    Duration sum;
+    for (const Impact::Stretch& one : wait.stretches) {
+      const auto cut = std::ranges::find(one.phases.rbegin(), one.phases.rend(), Why::kPartitioned,
+                                         &Impact::Stretch::Phase::cause);
+      if (cut == one.phases.rend()) continue;
+      const Instant healed = cut == one.phases.rbegin() ? one.to : std::prev(cut)->from;
+      if (!one.open && one.to - healed <= slack) sum = sum + (one.to - one.from) + slack;
+    }
+    most = std::max(most, sum);
+  }
+  return most;
+}
+
 // How long a member waits whose commit is in flight when its coordinator stops answering.
 Duration unanswered_commit(const Outcome& outcome, const scenario::Model& model) {
   const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
@@ -240,6 +259,8 @@ std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
     ms += unseen_read_stall(outcome).whole_ms();
   if (faults > 0 && count.ends_with("seconds without writes"))
     ms += unseen_write_outage(outcome, name.topic).whole_ms();
+  if (faults > 0 && name.count->has(scenario::Count::kAfterWriteWaits))
+    ms += missed_retransmission(outcome, model).whole_ms();
   // With acks=1 later batches can pass one that waits for a timeout, and a sample has few of them.
   if (faults == 0 && count.ends_with("seconds without writes") &&
       std::ranges::any_of(model.clients, scenario::has_acks_one)) {
@@ -395,6 +416,12 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
     out.push_back(
         fmt::format("in the exact run a partition may be unavailable for up to {} s longer: more "
                     "producers have a request in flight when its leader stops answering",
+                    in_seconds(more, 1)));
+  }
+  if (const Duration more = missed_retransmission(outcome, model); more > history::kStall) {
+    out.push_back(
+        fmt::format("in the exact run writes may wait for up to {} s longer: here a TCP "
+                    "retransmission came right after the end of a network partition",
                     in_seconds(more, 1)));
   }
   std::string_view limit = bottleneck_of(outcome, model);

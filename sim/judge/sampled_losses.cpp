@@ -3,11 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string_view>
 #include <utility>
 
+#include "sim/outcome/idle_faults.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/sample.hpp"
+#include "sim/scenario/sample_resolution.hpp"
 
 namespace logarium::run {
 namespace {
@@ -32,6 +36,20 @@ bool leads_after(const FailoverLog& log, PartitionRef partition, const LossEvent
   return log.of(partition).back().leader == id;
 }
 
+// Whether a fault may have kept a follower behind in the exact run, but not in the sample, whose
+// records are too rare. A broker that is down leaves the ISR in both. An empty topic stands for
+// any.
+bool may_hide_lag(const Run& run, const std::string& topic) {
+  const auto hinders = [&run](const scenario::Realised& one) {
+    constexpr std::array<std::string_view, 5> kEnds = {"crash", "stop", "restart", "power loss",
+                                                       "wipe"};
+    const std::string_view name = run.plan().model.faults[one.fault].action.descriptor().name;
+    return std::ranges::count(kEnds, name) == 0 && hits_servers(run, one);
+  };
+  return std::ranges::any_of(run.driver().realised(), hinders) &&
+         scenario::resolution_of(run.plan().model, topic).spacing > seconds(1);
+}
+
 // Empty if each leader had the committed records of the one before it.
 std::string_view risky_election(const Run& run, const checkers::PartitionState& partition) {
   // The machine of a crashed process may lose power later, which leaves no event of its own.
@@ -44,10 +62,29 @@ std::string_view risky_election(const Run& run, const checkers::PartitionState& 
     if (damages && leads_after(run.milestones().failovers(), partition.ref, loss))
       return "went on with a replica that may have lost data";
   }
+  const bool needs_followers = partition.promise.unclean_leader_election || power_losses ||
+                               run.world().fault_counts().of(world::FaultKind::kWipe) > 0;
+  if (partition.leader_changes > 0 && needs_followers && may_hide_lag(run, partition.promise.name))
+    return "changed its leader, and has too few simulated records to show followers falling behind";
   return {};
 }
 
 }  // namespace
+
+std::optional<Reason> lag_doubt(const Run& run, const std::string& name, std::int64_t limit) {
+  const scenario::CountName parsed = scenario::parse_count_name(name).value();
+  const std::string_view count = parsed.count->name;
+  const bool follows_isr =
+      count == "isr changes" || count == "leader changes" ||
+      (count == "unclean elections" &&
+       std::ranges::any_of(run.suite().state().partitions(), [](const auto& one) {
+         return one.promise.unclean_leader_election && one.leader_changes > 0;
+       }));
+  if (run.plan().model.sample == 1 || !follows_isr || !may_hide_lag(run, parsed.topic))
+    return std::nullopt;
+  return Reason{fmt::format("not judged: \"at most {}\"", scenario::count_text(name, limit)),
+                "a follower falls behind only with the next simulated record; run with --sample 1"};
+}
 
 std::vector<PossibleLoss> possible_losses(const Run& run) {
   if (run.plan().model.sample == 1) return {};

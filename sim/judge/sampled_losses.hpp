@@ -2,6 +2,9 @@
 // The losses that a sampled run may miss. They take the last records of a log, of which a sample
 // may have none.
 
+#include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/outcome/outcome.hpp"
@@ -11,5 +14,9 @@ namespace logarium::run {
 
 // At most one for each topic. Empty for an exact run.
 [[nodiscard]] std::vector<PossibleLoss> possible_losses(const Run& run);
+
+// Why the exact run may exceed a limit on changes of the ISR or of leaders that this one meets.
+[[nodiscard]] std::optional<Reason> lag_doubt(const Run& run, const std::string& name,
+                                              std::int64_t limit);
 
 }  // namespace logarium::run

@@ -169,8 +169,7 @@ void Fates::each_sent(const Attempt& attempt,
 Instant Fates::repeatable_from(const Sending& sending, bool alone) const {
   const Attempt& attempt = attempt_of(sending);
   // An idempotent client that missed an acknowledgement keeps the sequence.
-  const bool keeps = attempt.outcome == Attempt::Outcome::kAcked &&
-                     attempt.batch.has_producer_id() && !attempt.batch.is_transactional();
+  const bool keeps = attempt.outcome == Attempt::Outcome::kAcked && attempt.batch.has_producer_id();
   // An acknowledged copy that is gone is a loss, whatever the client sent later.
   const bool lost = is_own_copy(attempt) && with_lost_copy_.contains(sending.identity);
   if (keeps || lost) return kNever;

@@ -137,6 +137,16 @@ bool FaultBook::asking(const std::string& id) const {
   });
 }
 
+bool FaultBook::hit_servers(const std::string& id) const {
+  const std::vector<std::size_t>& parts = parts_.at(id);
+  return std::ranges::any_of(run_.driver().realised(), [&](const scenario::Realised& one) {
+    const scenario::Action& action = run_.plan().model.faults[one.fault].action;
+    return std::ranges::count(parts, one.fault) > 0 &&
+           action.as<scenario::faults::MessageSelection>() == nullptr &&
+           run::hits_servers(run_, one);
+  });
+}
+
 FaultStatus FaultBook::status(const std::string& id) const {
   FaultStatus out;
   out.id = id;

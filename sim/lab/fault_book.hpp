@@ -50,6 +50,8 @@ class FaultBook {
   // These REQUIRE has(id).
   [[nodiscard]] std::uint64_t fired(const std::string& id) const;
   [[nodiscard]] bool asking(const std::string& id) const;
+  // Whether it has hit a server, or has cut a link between servers.
+  [[nodiscard]] bool hit_servers(const std::string& id) const;
   [[nodiscard]] FaultStatus status(const std::string& id) const;
 
  private:

@@ -288,6 +288,23 @@ void Lab::heal(const std::vector<std::string>& labels) {
   if (labels.empty()) run_.driver().start_servers(run_.world());
 }
 
+bool Lab::heal_for_verdict(const std::vector<std::string>& labels) {
+  bool own = false, held = false;
+  for (const std::string& id : faults_->ids()) {
+    if (labels.empty() || !faults_->hit_servers(id)) continue;
+    if (run::fits_any(labels, id)) {
+      own = true;
+    } else {
+      held = held || faults_->status(id).state == FaultStatus::State::kOn;
+    }
+  }
+  const bool starts = own && !held && !run_.over();
+  if (starts) end_sessions_of_dead_brokers();
+  heal(labels);
+  if (starts) run_.driver().start_servers(run_.world());
+  return labels.empty() || own;
+}
+
 // A broker that comes back is refused for as long as its old session lasts.
 void Lab::end_sessions_of_dead_brokers() {
   world::World& world = run_.world();

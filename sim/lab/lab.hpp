@@ -69,6 +69,9 @@ class Lab final : private world::Observer {
 
   // The faults end and strike no more. Without labels: all, and servers that are down start.
   void heal(const std::vector<std::string>& labels);
+  // The same before a verdict, which also starts the servers if these faults have hit one and no
+  // other fault holds one. Returns whether the verdict must wait for the cluster to converge.
+  [[nodiscard]] bool heal_for_verdict(const std::vector<std::string>& labels);
   // What keeps a healed cluster from being whole; empty: nothing.
   [[nodiscard]] std::string unrest() const;
 

@@ -54,7 +54,9 @@ Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& 
   Entry entry{attempts_.size(), 0};
   if (protocol::is<protocol::InitProducerIdRequest>(request)) {
     const auto& id = protocol::as<protocol::InitProducerIdRequest>(request).transactional_id;
-    if (id) initialised_by_[transaction_ref(*id)] = client.node;
+    if (id)
+      initialised_by_[transaction_ref(*id)] = {history::Committer::Kind::kTransactions,
+                                               client.node.value(), *id};
   }
   if (!protocol::is<protocol::ProduceRequest>(request) || totals_.full) return entry;
   const auto& produce = protocol::as<protocol::ProduceRequest>(request);
@@ -201,8 +203,8 @@ Instant Ledger::repeatable_from(const Attempt& attempt) const {
   const Closed& closed = closed_[attempt.line];
   if (attempt.outcome == Attempt::Outcome::kUnanswered) return closed.orderly ? kNever : closed.at;
   if (attempt.outcome != Attempt::Outcome::kAcked) return attempt.ended;
-  // A client that closes abruptly leaves answers unread, and a transaction is repeated as a whole.
-  if (!closed.orderly && (!closed.by_us || attempt.batch.is_transactional())) return closed.at;
+  // A client that closes abruptly leaves answers unread.
+  if (!closed.orderly && !closed.by_us) return closed.at;
   // A client that gives up waiting may close while the answer is on its way.
   return attempt.ended - attempt.sent > kPromptAnswer ? closed.at : kNever;
 }
@@ -259,7 +261,7 @@ void Ledger::count(const note::TransactionChanged& transaction) {
       transaction.state == State::kPrepareAbort || transaction.state == State::kCompleteAbort;
   if (!commits && !aborts) return;
   if (const auto decided = undecided_.extract(transaction.transaction)) {
-    run::Evidence::Transactions& made = totals_.transactions[decided.mapped().value()];
+    run::Evidence::Transactions& made = totals_.transactions[decided.mapped()];
     ++(commits ? made.committed : made.aborted);
   }
 }

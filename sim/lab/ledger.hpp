@@ -105,7 +105,7 @@ class Ledger {
 
   struct Totals {
     // As their coordinators decided.
-    std::map<history::ClientId, run::Evidence::Transactions> transactions;
+    std::map<history::Committer, run::Evidence::Transactions> transactions;
     std::int64_t bytes = 0;
     bool full = false;
   };
@@ -141,7 +141,7 @@ class Ledger {
   std::map<std::pair<ProducerId, PartitionRef>, std::vector<std::size_t>> refused_;
   Reads reads_;
   Fetched fetched_;
-  std::map<TransactionRef, NodeIndex> initialised_by_, undecided_;
+  std::map<TransactionRef, history::Committer> initialised_by_, undecided_;
   std::vector<Note> notes_;  // to be told
   Totals totals_;
 };

@@ -112,6 +112,21 @@ bool lacks_coordinator(const run::Run& run, const std::string& group) {
          !run.suite().state().node(leader->node).up;
 }
 
+std::set<history::ClientId> clients_of_earlier_tests(const Lab& lab,
+                                                     const run::Evidence& evidence) {
+  Instant began = kNever;
+  for (const auto& [ref, partition] : lab.run().history().partitions()) {
+    if (evidence.covers(partition.topic)) began = std::min(began, partition.created);
+  }
+  std::set<history::ClientId> out;
+  if (evidence.topics.empty() || began == kNever) return out;
+  const auto is_recent = [began](const auto& asked) { return asked.second.at >= began; };
+  for (const auto& [id, client] : lab.clients().all()) {
+    if (std::ranges::none_of(client.last, is_recent)) out.insert(client.node.value());
+  }
+  return out;
+}
+
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence) {
   const std::string_view hint = lab.security() == nullptr
                                     ? "the lab has no SASL or TLS; set "
@@ -119,8 +134,15 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
                                     : "use the client properties of the lab's ready line";
   std::vector<std::string> stuck;
   bool any_served = false;
+  // In a shared lab only the use of a test's topics shows that it was served.
+  const auto is_read = [&evidence](const auto& one) {
+    return evidence.covers(one.second.topic) && !one.second.readings.empty();
+  };
+  const bool used = evidence.topics.empty() || !fates.all().empty() ||
+                    std::ranges::any_of(lab.run().history().partitions(), is_read);
+  const std::set<history::ClientId> earlier = clients_of_earlier_tests(lab, evidence);
   for (const auto& [id, client] : lab.clients().all()) {
-    if (client.requests == 0) continue;
+    if (client.requests == 0 || earlier.contains(client.node.value())) continue;
     const bool has_sasl = lab.security() != nullptr && lab.security()->has_sasl();
     const bool served = has_sasl ? client.authenticated : !has_only_greeted(client);
     any_served = any_served || served;
@@ -140,7 +162,8 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
                                 hint));
   }
   if (!any_served && stuck.empty()) evidence.remarks.emplace_back("no client has connected");
-  std::vector<std::string>& lines = any_served || wanted ? evidence.remarks : evidence.doubts;
+  std::vector<std::string>& lines =
+      (any_served && used) || wanted ? evidence.remarks : evidence.doubts;
   lines.insert(lines.end(), stuck.begin(), stuck.end());
 
   std::int64_t written = 0, in_vain = 0, unstored = 0;
@@ -149,8 +172,13 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
     in_vain += fate.failed + fate.unknown;
     unstored += std::clamp(fate.acked + fate.unanswered - fate.stored, 0, fate.unanswered);
   }
+  std::vector<std::string>& silence = wanted ? evidence.remarks : evidence.doubts;
+  const auto failing = lab.feed().commits().failing_transactions(evidence);
   if (written == 0 && in_vain + unstored > 0) {
-    (wanted ? evidence.remarks : evidence.doubts).emplace_back("no record was acknowledged");
+    silence.emplace_back("no record was acknowledged");
+  } else if (written == 0 && failing) {
+    silence.push_back(fmt::format("no record was acknowledged; transactions of {} fail with {}",
+                                  printable(failing->first), protocol::name_of(failing->second)));
   }
   if (unstored > 0)
     evidence.remarks.push_back(fmt::format("{} records sent with acks=0 are not stored", unstored));
@@ -173,7 +201,7 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
                                            printable(key.first), commits, commits == 1 ? "" : "s",
                                            protocol::name_of(key.second), why));
   }
-  for (const auto& [group, time] : lab.feed().reads().coordinator_searches()) {
+  for (const auto& [group, time] : evidence.doubtful_reads) {
     evidence.remarks.push_back(fmt::format(
         "a client looked for the coordinator of group {} for {}; the time without reads "
         "leaves that out, because the client had not joined yet",

@@ -4,12 +4,17 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/lab/fates.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::lab {
+
+// Those whose last request came before the first of the verdict's topics was created.
+[[nodiscard]] std::set<history::ClientId> clients_of_earlier_tests(const Lab& lab,
+                                                                   const run::Evidence& evidence);
 
 class Lab;
 

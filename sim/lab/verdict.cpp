@@ -1,6 +1,7 @@
 #include "sim/lab/verdict.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -17,6 +18,7 @@
 #include "sim/lab/own_assignments.hpp"
 #include "sim/lab/repeated_keys.hpp"
 #include "sim/lab/standing.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -96,7 +98,18 @@ void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& 
                       printable(status.action), status.nearest));
     }
   }
-  add_unfitting("fault", judging.labels, faults.ids(), evidence);
+  // A test may have no fault. Its pattern is no misspelling if it fits its topics, unless a fault
+  // that another label may hide has not ended.
+  std::vector<std::string> patterns = judging.labels;
+  const auto has_ended = [&faults](const std::string& id) {
+    return faults.status(id).state == FaultStatus::State::kEnded;
+  };
+  if (!patterns.empty() && std::ranges::all_of(faults.ids(), has_ended)) {
+    std::erase_if(patterns, [&judging](const std::string& one) {
+      return std::ranges::count(judging.topics, one) > 0;
+    });
+  }
+  add_unfitting("fault", patterns, faults.ids(), evidence);
 }
 
 void add_timestamps(const Lab& lab, run::Evidence& evidence) {
@@ -155,6 +168,23 @@ void add_hidden_misses(const Lab& lab, const Namesakes& namesakes, const scenari
   }
 }
 
+// Apart from those of other tests' clients.
+void add_coordinator_searches(const Lab& lab, const std::set<history::ClientId>& earlier,
+                              run::Evidence& evidence) {
+  std::map<std::string, std::vector<NodeIndex>> seekers;
+  for (const auto& [client, groups] : lab.feed().reads().sought_groups()) {
+    for (const auto& [group, since] : groups) seekers[group].push_back(client);
+  }
+  const auto is_covered = [&](NodeIndex client) {
+    return !earlier.contains(client.value()) &&
+           evidence.covers_any(lab.feed().commits().asked_for(client.value()));
+  };
+  for (const auto& [group, time] : lab.feed().reads().coordinator_searches()) {
+    if (seekers[group].empty() || std::ranges::any_of(seekers[group], is_covered))
+      evidence.doubtful_reads[group] = time;
+  }
+}
+
 // REQUIRES: the lab and the fates outlive the result.
 run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& fates) {
   run::Evidence evidence;
@@ -167,10 +197,15 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   evidence.batch = [&lab](const auto& partition, const auto& entry) {
     return lab.ledger().stored(partition, entry);
   };
-  evidence.transactions = lab.ledger().totals().transactions;
   lab.feed().add_doubtful_waits_to(evidence);
-  lab.feed().commits().add_doubts_to(evidence);
-  evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
+  const std::set<history::ClientId> earlier = clients_of_earlier_tests(lab, evidence);
+  lab.feed().commits().add_doubts_to(evidence, earlier);
+  for (const auto& [who, made] : lab.ledger().totals().transactions) {
+    if (evidence.uncovered.contains(who)) continue;
+    evidence.transactions[who.client].committed += made.committed;
+    evidence.transactions[who.client].aborted += made.aborted;
+  }
+  add_coordinator_searches(lab, earlier, evidence);
   lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);
   lab.feed().unsent().add_doubts_to(evidence);
@@ -204,6 +239,22 @@ void add_last_errors(const Ledger& ledger, history::History& history) {
   }
 }
 
+void note_counts_of_whole_lab(const scenario::Expect& expect, run::Evidence& evidence) {
+  using scenario::Count;
+  std::set<std::string> names(expect.happened.begin(), expect.happened.end());
+  for (const auto* limits : {&expect.at_least, &expect.at_most}) {
+    for (const auto& [name, limit] : *limits) {
+      if (!scenario::parse_count_name(name).value().count->has(Count::kByTopic | Count::kByGroup |
+                                                               Count::kByClient))
+        names.insert(name);
+    }
+  }
+  if (evidence.topics.empty() || names.empty()) return;
+  evidence.remarks.push_back(printable(fmt::format(
+      "these expectations count what all tests in this lab did, whatever their topics: {}",
+      fmt::join(names, ", "))));
+}
+
 // A scenario may expect what only its own clients would tell.
 void leave_out_unknowable(scenario::Expect& expect, std::vector<std::string>& remarks) {
   const auto tell = [&remarks](std::string_view name) {
@@ -232,6 +283,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);
   add_missing_topics(expect.outputs, lab, evidence);
+  note_counts_of_whole_lab(expect, evidence);
   if (copy.plan().model.clients.empty()) {
     leave_out_unknowable(expect, evidence.remarks);
     add_silence(lab, fates, run::wants_no_writes(expect), evidence);

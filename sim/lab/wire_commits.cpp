@@ -181,6 +181,28 @@ void WireCommits::hear_lookup(NodeIndex client, const Message& request, const Me
   }
 }
 
+void WireCommits::hear_topics(const Message& request, std::set<std::string>& topics) const {
+  for (const protocol::TouchedTopic& one : protocol::touched_by(request).topics) {
+    const std::string* name =
+        one.topic.empty() ? run_.driver().watch().name_of(one.id) : &one.topic;
+    if (name != nullptr) topics.insert(*name);
+  }
+}
+
+std::set<std::string> WireCommits::topics_of(const Committer& who) const {
+  const Committing& state = committers_.at(who);
+  std::set<std::string> out = asked_for(who.client);
+  out.insert(state.topics.begin(), state.topics.end());
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const std::string& group = run_.history().readers()[id].group;
+      if (who.kind == Committer::Kind::kOffsets ? group == who.key : state.groups.contains(group))
+        out.insert(partition.topic);
+    }
+  }
+  return out;
+}
+
 void WireCommits::offsets_accepted(Committing& state) {
   if (state.rejoined && state.rejoined->again)
     state.expelled.push_back({state.rejoined->since, run_.world().now()});
@@ -208,6 +230,8 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
     }
     return;
   }
+  if (static_cast<ApiKey>(request.api_key()) == ApiKey::kMetadata)
+    hear_topics(request, asked_for_[client.value()]);
   hear_membership(client, request);
   const std::optional<Committer> who = committer_of(client, request);
   if (!who) return;
@@ -216,6 +240,7 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   if (!commits(request)) return;
   const Instant now = run_.world().now();
   state.goes_on(now);
+  hear_topics(request, state.topics);
   if (protocol::is<protocol::InitProducerIdRequest>(request) &&
       !(stayed && state.attempt_ended > Instant{0})) {
     if (const auto late = timestamps_.late_start(client)) state.late_starts.push_back(*late);
@@ -248,6 +273,7 @@ void WireCommits::wrote(const Attempt& attempt, history::WriterId writer, Instan
       {plain ? std::nullopt : std::optional(who->second), {since, run_.world().now()}});
   if (plain) return;
   history.writes_in_transactions(writer, attempt.partition, who->second);
+  committers_[who->second].topics.insert(*attempt.topic);
   const bool acked = attempt.outcome == Attempt::Outcome::kAcked;
   end_attempt(who->second, committers_[who->second], attempt.sent,
               acked                ? ErrorCode::kNone
@@ -462,7 +488,24 @@ void WireCommits::add_loops(const Committer& who, const std::vector<history::Per
       in_seconds(time_covered(loops), 1))));
 }
 
-void WireCommits::add_doubts_to(run::Evidence& evidence) const {
+std::optional<std::pair<std::string, ErrorCode>> WireCommits::failing_transactions(
+    const run::Evidence& evidence) const {
+  std::set<std::string> committed;
+  for (const auto& [who, state] : committers_) {
+    if (who.kind == Committer::Kind::kTransactions && state.committed > Instant{0})
+      committed.insert(who.key);
+  }
+  for (const auto& [who, state] : committers_) {
+    if (who.kind != Committer::Kind::kTransactions || state.error == ErrorCode::kNone ||
+        committed.contains(who.key) || evidence.uncovered.contains(who))
+      continue;
+    if (evidence.topics.empty() || !topics_of(who).empty()) return std::pair(who.key, state.error);
+  }
+  return std::nullopt;
+}
+
+void WireCommits::add_doubts_to(run::Evidence& evidence,
+                                const std::set<history::ClientId>& earlier) const {
   const auto& waiters = run_.history().commit_waiters();
   std::map<Committer, std::vector<history::Period>> possible;
   const auto counted = [&](const Committer& who) {
@@ -475,6 +518,11 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
     own.insert(own.end(), periods.begin(), periods.end());
   }
   for (const auto& [who, state] : committers_) {
+    if (earlier.contains(who.client) ||
+        (!evidence.topics.empty() && !evidence.covers_any(topics_of(who)))) {
+      evidence.uncovered.insert(who);
+      continue;
+    }
     std::vector<history::Period> all = counted(who);
     add_loops(who, loops[who], all, evidence);
     all.insert(all.end(), state.doubts.begin(), state.doubts.end());

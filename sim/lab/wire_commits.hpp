@@ -43,7 +43,15 @@ class WireCommits {
   // Whether the writer uses transactions, and has none open.
   [[nodiscard]] bool is_between_transactions(history::WriterId writer, PartitionRef ref) const;
   [[nodiscard]] client::Blocker blocker(const history::Committer& who) const;
-  void add_doubts_to(run::Evidence& evidence) const;
+  // The topics of its Metadata requests.
+  [[nodiscard]] std::set<std::string> asked_for(history::ClientId client) const {
+    return asked_for_.contains(client) ? asked_for_.at(client) : std::set<std::string>{};
+  }
+  // Also fills Evidence::uncovered. `earlier`: the clients of earlier tests.
+  void add_doubts_to(run::Evidence& evidence, const std::set<history::ClientId>& earlier) const;
+  // A transactional id that has never committed and fails, with its error, if there is one.
+  [[nodiscard]] std::optional<std::pair<std::string, protocol::ErrorCode>> failing_transactions(
+      const run::Evidence& evidence) const;
 
  private:
   struct Pending {
@@ -74,6 +82,7 @@ class WireCommits {
     std::vector<history::Period> doubts;       // earlier ones, and pauses; a wait may overlap them
     std::vector<history::Period> late_starts;  // outages just before a process's first request
     std::set<std::string> groups;              // whose offsets its transactions commit
+    std::set<std::string> topics;              // that it has written to or committed offsets for
 
     std::optional<Instant> member_at;  // its process's last join or heartbeat
     std::optional<Rejoined> rejoined;
@@ -92,6 +101,9 @@ class WireCommits {
   void hear_membership(NodeIndex client, const Message& request);
   void hear_lookup(NodeIndex client, const Message& request, const Message& response);
   [[nodiscard]] std::optional<PartitionRef> home_of(const history::Committer& who) const;
+  void hear_topics(const Message& request, std::set<std::string>& topics) const;
+  // Those of its commits, those that its groups read, and those that its client has asked for.
+  [[nodiscard]] std::set<std::string> topics_of(const history::Committer& who) const;
   void offsets_accepted(Committing& state);
   // Committing::expelled, and the present such time.
   [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;
@@ -107,7 +119,8 @@ class WireCommits {
   run::Run& run_;
   const WireTimestamps& timestamps_;
   std::map<history::Committer, Committing> committers_;
-  std::map<Ledger::Line, history::Committer> writing_;  // by the line's last Produce
+  std::map<Ledger::Line, history::Committer> writing_;            // by the line's last Produce
+  std::map<history::ClientId, std::set<std::string>> asked_for_;  // in Metadata requests
   CrashLoops<history::Committer> loops_;
   std::map<history::Committer, history::Committer> last_in_loop_;  // by the key of the loop
 };

@@ -128,9 +128,13 @@ Advice Blame::session_timeout(std::optional<NodeIndex> broker) const {
     advice.value = own.zookeeper_session_timeout_ms;
     return advice;
   }
-  return shorter("broker.session.timeout.ms", Advice::Scope::kBroker,
-                 config_of(scene_.driver.watch().controller()).broker_session_timeout_ms,
-                 own.broker_heartbeat_interval_ms * 3 / 2);
+  Advice advice = shorter("broker.session.timeout.ms", Advice::Scope::kBroker,
+                          config_of(scene_.driver.watch().controller()).broker_session_timeout_ms,
+                          own.broker_heartbeat_interval_ms * 3 / 2);
+  // Kafka logs an error for less than two heartbeat intervals (KAFKA-19432).
+  advice.bound = "broker.heartbeat.interval.ms";
+  advice.bound_divisor = 2;
+  return advice;
 }
 
 // Whether the controller will fence the broker if nothing changes.
@@ -364,6 +368,10 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
       std::ranges::any_of(partition.replicas, [this](NodeId id) { return has_full_disk(id); }))
     cause.detail = "a full disk has stopped a replica";
   cause.recovering = !held_back && all_replicas_run(partition);
+  if (!held_back && !cause.peer && has_locked_out_follower(partition, leader)) {
+    cause.detail = "a follower cannot connect to the leader, because a certificate has expired";
+    cause.recovering = false;
+  }
   return cause.recovering ? with_frozen_isr(cause, leader) : cause;
 }
 

@@ -239,6 +239,10 @@ class Blame {
   [[nodiscard]] std::optional<NodeIndex> slow_controller(NodeId failed) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag(NodeIndex leader) const;
+  [[nodiscard]] std::optional<Cause> throttled(NodeIndex client,
+                                               std::optional<NodeIndex> broker) const;
+  [[nodiscard]] bool has_locked_out_follower(const checkers::PartitionState& partition,
+                                             NodeIndex leader) const;
   [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,
                                                    NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> rejoining(const PartitionState& partition,

@@ -55,8 +55,12 @@ std::optional<NodeIndex> Blame::awaited_follower(const PartitionState* partition
 }
 
 Advice Blame::replica_lag(NodeIndex leader) const {
-  return shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
-                 config_of(leader).replica_lag_time_max_ms, 2000);
+  Advice advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
+                          config_of(leader).replica_lag_time_max_ms, 2000);
+  // Kafka does not start with a longer wait for a fetch, and the ISR flaps with one as long.
+  advice.bound = "replica.fetch.wait.max.ms";
+  advice.bound_divisor = 2;
+  return advice;
 }
 
 std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower) const {

@@ -69,6 +69,16 @@ Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   return advice;
 }
 
+std::optional<Cause> Blame::throttled(NodeIndex client, std::optional<NodeIndex> broker) const {
+  if (!clues_.throttles.contains(client)) return std::nullopt;
+  std::optional<std::string_view> quota;  // named only if all its connections agree
+  for (const auto& [connection, one] : clues_.throttles.at(client)) {
+    if (broker.value_or(one.broker) == one.broker && one.until + kUnusual > scene_.world.now())
+      quota = quota.value_or(one.quota) == one.quota ? one.quota : "";
+  }
+  return quota ? std::optional(Cause{.why = Why::kThrottled, .detail = *quota}) : std::nullopt;
+}
+
 Cause Blame::follow(const Request& request) const {
   const client::Blocker& blocker = request.blocker;
   const PartitionState* partition = request.partition;
@@ -98,6 +108,10 @@ Cause Blame::follow(const Request& request) const {
     const bool at_former = broker && blocker.kind == BlockerKind::kResponse &&
                            is_under_min_isr(down->why) &&
                            stale_broker(request.client, partition, blocker.node) == broker;
+    // Without a connection a client does not get as far as the leader's refusal.
+    const auto locked =
+        is_under_min_isr(down->why) && !stuck ? locked_out(request, broker) : std::nullopt;
+    if (locked) return *locked;
     if (outlasts || at_former || (stuck && request.config == nullptr)) down->advice = {};
     return *down;
   }
@@ -123,14 +137,7 @@ Cause Blame::follow(const Request& request) const {
   }
   if (auto cause = locked_out(request, broker)) return *cause;
   if (auto cause = stranded(request)) return *cause;
-  if (clues_.throttles.contains(request.client)) {
-    std::optional<std::string_view> quota;  // named only if all its connections agree
-    for (const auto& [connection, one] : clues_.throttles.at(request.client)) {
-      if (broker.value_or(one.broker) == one.broker && one.until + kUnusual > scene_.world.now())
-        quota = quota.value_or(one.quota) == one.quota ? one.quota : "";
-    }
-    if (quota) return {.why = Why::kThrottled, .detail = *quota};
-  }
+  if (auto cause = throttled(request.client, broker)) return *cause;
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
   const Cause cause = or_setback(request.client, at_client(request, broker));
   if (auto impatient = is_consequence(cause.why) ? gives_up_early(request) : std::nullopt)

@@ -1,4 +1,6 @@
 // Blame: certificates and credentials.
+#include <algorithm>
+
 #include "sim/observers/blame.hpp"
 
 namespace logarium::run {
@@ -20,6 +22,14 @@ std::optional<Cause> Blame::handshake(NodeIndex client, NodeIndex server) const 
 std::optional<Cause> Blame::cannot_connect(NodeIndex broker, NodeIndex other) const {
   return broker == other || scene_.world.connected(broker, other) ? std::nullopt
                                                                   : handshake(broker, other);
+}
+
+bool Blame::has_locked_out_follower(const PartitionState& partition, NodeIndex leader) const {
+  return std::ranges::any_of(partition.states, [&](const checkers::ReplicaState& one) {
+    if (partition.in(partition.isr, one.id) || !runs(one.node)) return false;
+    const std::optional<Cause> cause = cannot_connect(one.node, leader);
+    return cause && cause->why == Why::kExpiredCertificate;
+  });
 }
 
 std::string_view Blame::tls_failure(NodeIndex server, std::optional<NodeIndex> other) const {

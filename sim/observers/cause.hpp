@@ -142,6 +142,11 @@ struct WhyRow {
 };
 [[nodiscard]] const WhyRow& row_of(Why why);
 
+// A client waits for a batch or a fetch to fill, as its config asks.
+[[nodiscard]] inline bool is_batching(Why why) {
+  return why == Why::kLinger || why == Why::kFetchWait;
+}
+
 [[nodiscard]] inline bool is_leader_away(Why why) {
   return why == Why::kLeaderDown || why == Why::kLeaderPaused || why == Why::kAllDown;
 }
@@ -171,6 +176,7 @@ struct Advice {
   std::string_view bound = {};    // a broker setting that must be lowered along with it
   std::string_view partner = {};  // a broker setting that must be raised along with it
   std::int64_t partner_value = 0;
+  std::int64_t bound_divisor = 1;  // the bound must be at most the value divided by this
 
   bool operator==(const Advice&) const = default;
 };

@@ -30,6 +30,21 @@ const workload::TransfersApplication* as_transfers(const workload::Application& 
              : nullptr;
 }
 
+// The client whose restart a transactional id waits for. There is none if a twin does its work.
+std::optional<world::NodeIndex> awaited(const world::World& world,
+                                        const std::set<world::NodeIndex>& clients) {
+  std::optional<world::NodeIndex> out;
+  for (const world::NodeIndex node : clients) {
+    const workload::Application& one = *world.application(node);
+    if (one.awaits_restart(world.clock(node).monotonic)) {
+      out = node;
+    } else if (one.has_transactions_left()) {
+      return std::nullopt;
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 void CommitWaits::finish(OfId& id) const {
@@ -107,6 +122,7 @@ void CommitWaits::look(const world::World& world, world::NodeIndex node, Instant
     id.idle = {{id.present->to, now}};
   if (has_load && transfers == nullptr && id.present && id.present->error != kNoError &&
       !application.awaits_restart(world.clock(node).monotonic) && !id.crashes &&
+      !awaited(world, id.with_load) &&
       (!waits || sent.acked() > before.acked || (!before.waited && !id.idle.empty()))) {
     add_progress(id, before.waited && !id.idle.empty() ? now - id.idle.back().second : Duration{},
                  now);
@@ -122,26 +138,14 @@ void CommitWaits::look(const world::World& world, world::NodeIndex node, Instant
   if (waits && !id.present) id.present = Wait{now, now, node, kNoError};
 }
 
-// A fenced application waits unless a twin does its work.
-void CommitWaits::await_restart(const world::World& world, OfId& id) {
-  std::optional<Wait> wait;
-  for (const world::NodeIndex node : id.with_load) {
-    const workload::Application& one = *world.application(node);
-    if (one.awaits_restart(world.clock(node).monotonic)) {
-      wait = Wait{world.now(), world.now(), node, one.transaction_history()->last_error()};
-    } else if (one.has_transactions_left()) {
-      return;
-    }
-  }
-  if (!wait) return;
-  if (!id.present) id.present = wait;
-  id.present->to = world.now();
-}
-
 void CommitWaits::pass_time(const world::World& world) {
   for (auto& [name, id] : ids_) {
     if (id.present && clients_[id.present->client].waited) id.present->to = world.now();
-    await_restart(world, id);
+    const std::optional<world::NodeIndex> node = awaited(world, id.with_load);
+    if (!node) continue;
+    const auto error = world.application(*node)->transaction_history()->last_error();
+    if (!id.present) id.present = Wait{world.now(), world.now(), *node, error};
+    id.present->to = world.now();
   }
 }
 

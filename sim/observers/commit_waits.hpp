@@ -67,7 +67,6 @@ class CommitWaits {
   void follow_crashes(world::NodeIndex node, const workload::Application& application,
                       const OfClient& before, Instant now);
   void add_progress(OfId& id, Duration waited, Instant now) const;
-  static void await_restart(const world::World& world, OfId& id);
 
   Duration least_;
   std::map<world::NodeIndex, OfClient> clients_;

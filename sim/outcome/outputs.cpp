@@ -27,11 +27,23 @@ struct KeyCounts {
   std::map<std::string, RecordCounts, std::less<>> keys;
   std::map<std::string, RecordCounts, std::less<>> aborted, open;  // by their transactions
   std::map<std::string, std::int64_t> retries;  // copies that a real client's retry has stored
+  std::set<std::string> erased;  // they end with a tombstone that a reader may have missed
   std::int64_t keyless = 0;
   std::string undecided;
   std::string deleted;    // a topic that was deleted with records
   std::string compacted;  // one from which compaction may have removed records
 };
+
+// Compaction has reached the record, and some reader has not got it.
+bool may_be_compacted(const Run& run, const checkers::PartitionState& partition,
+                      const history::Range& record) {
+  return record.from < partition.compacted_below &&
+         std::ranges::any_of(run.history().partitions().at(partition.ref).readings,
+                             [&record](const auto& one) {
+                               return one.second.deliveries.at(record).first !=
+                                      history::Deliveries::State::kDelivered;
+                             });
+}
 
 void count_keys(const Run& run, const Evidence& evidence, const checkers::PartitionState& partition,
                 KeyCounts& out) {
@@ -67,6 +79,13 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
         const std::string key(logarium::text_of(*record.key));
         ++keys[key][workload::uid_of(record).value_or(0)];
         if (retries.contains(record.offset)) ++out.retries[key];
+        if (committed && !record.value &&
+            may_be_compacted(run, partition,
+                             {entry.leader_epoch, record.offset, record.offset + 1})) {
+          out.erased.insert(key);
+        } else if (committed) {
+          out.erased.erase(key);
+        }
       } else if (committed) {
         ++out.keyless;
       }
@@ -260,6 +279,7 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
   std::int64_t retries = 0;     // of those, as many as their key has copies from retries
+  std::int64_t erased = 0;      // missing, of other keys that compaction may have removed
   std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
   const RecordCounts none;
@@ -283,6 +303,7 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
     out.repeated += balance.repeated;
     out.by_totals |= balance.by_totals;
     if (has_output) superseded += balance.missing;
+    if (!has_output && inputs.erased.contains(key)) erased += balance.missing;
     if (has_output && inputs.retries.contains(key))
       retries += std::min(balance.missing, inputs.retries.at(key));
     if (balance.missing > 0 && out.missing_keys.size() < kKeysShown)
@@ -300,7 +321,8 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   }
   out.keyless = outputs.keyless;
   if (evidence.real_clients) out.sharing = superseded;
-  out.undecided = doubt_about(out, inputs, outputs, evidence.lab, superseded, retries, of_open);
+  out.undecided =
+      doubt_about(out, inputs, outputs, evidence.lab, superseded + erased, retries, of_open);
   return out;
 }
 

@@ -168,10 +168,11 @@ std::string waits_text(std::string_view label, std::string_view state,
                                   : fmt::format(" in {}{} periods, the longest",
                                                 one.periods.size() > 1 ? "up to " : "", times),
                        in_seconds(one.from - start, 1),
-                       wait.stretches.back().open  ? " to the end of the run"
-                       : wait.gave_up && times > 1 ? "; no write succeeded after the last one"
-                       : wait.gave_up              ? "; no later write succeeded"
-                                                   : "");
+                       wait.longest().open          ? " to the end of the run"
+                       : wait.stretches.back().open ? "; the last one lasts to the end of the run"
+                       : wait.gave_up && times > 1  ? "; no write succeeded after the last one"
+                       : wait.gave_up               ? "; no later write succeeded"
+                                                    : "");
     out += reasons_of(wait);
   }
   if (all.size() > kWaitsShown) {
@@ -318,6 +319,9 @@ std::string experiments_text(const Outcome& outcome) {
                                          printable(one.subject), wait_length(one.after),
                                          one.of_longest ? " at a time" : "", brief(one.before)));
     out += bound_text(one.settings);
+    if (one.effect && one.setting.ends_with(".replication.factor"))
+      out +=
+          "    applies only when Kafka creates the topic; an existing one needs a reassignment\n";
     if (one.effect && !risk_of(one.setting).empty())
       out += fmt::format("    but {}\n", risk_of(one.setting));
     for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';

@@ -46,6 +46,9 @@ struct Count {
     kAfterTransactionWaits = 1U << 25,
     kAfterFailedSends = 1U << 26,
     kAfterSkips = 1U << 27,
+    // Records that are missing, repeated or out of order. Experiments report a change of it.
+    kHarm = 1U << 28,
+    kVaries = 1U << 29,  // a few records more or less are chance
   };
   std::string_view name;
   std::string_view one, many;  // what follows the number in a sentence; empty for times in ms

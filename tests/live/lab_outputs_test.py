@@ -87,6 +87,31 @@ def test_compacted_inputs_need_no_output_but_their_key_does(case):
         says(result['reasons'], reason)
 
 
+@with_each((None, False, 'inconclusive', 'compaction of orders'), ('v', False, 'pass', 'no output'),
+           (None, True, 'pass', 'no output'))
+def test_a_deleted_key_may_be_gone_before_the_worker_starts(case):
+    last, read, verdict, reason = case
+    with Lab(*TOPICS, '--set', 'log.cleaner.backoff.ms=100') as lab:
+        lab.fault({'change config': {'topic': 'orders', 'config': {
+            'cleanup.policy': 'compact', 'segment.ms': 100, 'min.cleanable.dirty.ratio': 0.01}}})
+        shop = lab.client()
+        for value in 'v', last:
+            shop.produce([('a', value)])
+
+        def compacted():
+            for topic in 'orders', 'invoices':
+                shop.produce([('z', 'v')], topic=topic)
+            time.sleep(0.15)
+            return shop.fetch(0)['Records'][:8] != bytes(8)
+        eventually(compacted, 'offset 0 is removed')
+        shop.fetch(1)
+        if not read:
+            lab.client('late').fetch(2)
+        result = lab.judge(expect=COPIED)
+        has(result, verdict=verdict, as_expected=False)
+        says(result['reasons'], reason)
+
+
 @with_each((4, 4, 0), (3, 3, 0), (None, 0, 6))
 def test_consumer_that_stays_has_to_read_the_recreated_topic(case):
     position, skipped, undelivered = case

@@ -56,10 +56,15 @@ class Unmeasured(unittest.TestCase):
         self.assertIn('Skipped records. Best is auto.offset.reset earliest, with 0 records',
                       page('--vary', 'auto.offset.reset=latest,earliest', one=crash))
 
+    def test_the_page_of_a_coarse_sample_says_what_it_may_miss(self):
+        for factor, says in ('100', True), ('10', False):
+            text = page('--sample', factor, '--vary', 'linger.ms=0,5', one=SHORT)
+            self.assertEqual('a simulated record only every 5' in text, says, text)
+
     def test_the_latency_of_a_consumer_that_reads_less_has_a_caveat(self):
         late = {**SHORT, 'phases': [{'chaos': '12s'}], 'clients': [
             *SHORT['clients'], {'consumer': {'group': 'g', 'topics': 't', 'start': '4s'}}]}
-        self.assertIn('Fewer records were read with it',
+        self.assertIn('Fewer records were read with auto.offset.reset latest',
                       page('--vary', 'auto.offset.reset=latest,earliest', one=late))
 
     def test_a_sample_may_hide_the_loss_of_acks_1(self):

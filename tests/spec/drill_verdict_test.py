@@ -444,6 +444,18 @@ class Advice(Case):
         self.assertTrue(names)
         self.assertEqual(len(names), len(set(names)))
 
+    def test_batching_hides_neither_a_dead_member_nor_the_gain_of_its_timeout(self):
+        members = member(count=2, config={'fetch.max.wait.ms': 5000, 'fetch.min.bytes': 100000})
+        for seed in '123':
+            text = report('consumer', '--seed', seed, clients=[KEYED, members])
+            self.assertRegex(text, r'cause +4\d\.\d s: \S+ is gone')
+            self.assertRegex(text, r'tested .* apart from batching, wait \d\.\d s instead of 4\d')
+
+    def test_an_advised_session_lasts_for_two_heartbeats(self):
+        text = report('broker')
+        self.assertIn('broker.session.timeout.ms=3000 instead of 9000', text)
+        self.assertIn('needs broker.heartbeat.interval.ms=1500', text)
+
 
 if __name__ == '__main__':
     unittest.main()

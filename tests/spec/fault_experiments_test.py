@@ -22,6 +22,14 @@ def write_wait(*faults):
     return run(**CLUSTER, faults=faults)['availability']['without_writes'][0]['total_s']
 
 
+class Counts(Case):
+    def test_a_missed_deletion_is_traced_to_its_fault(self):
+        scenario = json.loads((SCENARIOS / 'loss/missed-deletion.json').read_text())
+        del scenario['$schema']
+        text = call(['run'], scenario, '--explain-faults').stdout
+        self.assertRegex(text, r' 0 deletions missed by a consumer instead of [1-9]')
+
+
 class Waits(Case):
     def test_each_figure_is_that_of_the_scenario_without_the_fault(self):
         leader, bystander = fault(10, 'crash', 'broker(1)', 65), fault(30, 'crash', 'broker(4)', 5)

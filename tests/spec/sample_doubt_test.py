@@ -43,6 +43,32 @@ class Doubts(unittest.TestCase):
         self.assertEqual(run(**case)['verdict'], 'fail')
         self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
 
+    def test_a_retransmission_that_just_makes_it(self):
+        """TCP retransmits after 12.6 and 25.4 s."""
+        def case(length):
+            return {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'clients': [load(50)],
+                    'duration': '70s', 'expect': {'at most': {'seconds without writes': 20}},
+                    'faults': [{'at': '10.1s', 'for': length,
+                                'cut': {'from': 'clients', 'to': 'broker(1)'}}]}
+        self.doubted(10, False, **case('12.7s'))
+        self.assertTrue(run('--sample', '10', **case('10s'))['as_expected'])
+
+    def test_a_follower_that_falls_behind_between_two_records(self):
+        case = {'duration': '130s', 'clients': [load(2)],
+                'topics': [{'name': 't', 'assignment': [[1, 2]],
+                            'config': {'unclean.leader.election.enable': True}}],
+                'faults': [{'at': '1s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}},
+                           {'at': '48s', 'crash': 'broker(1)'}]}
+        self.assertGreater(run(**case)['counts']['lost'], 80)
+        self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
+        del case['topics'][0]['config']
+        self.assertEqual(run('--sample', '100', **case)['verdict'], 'pass')
+        case['faults'] = [{**case['faults'][0], 'for': '47s'}]
+        limit = {'at most': {'isr changes': 1}}
+        self.doubted(100, False, expect=limit, **case)
+        case['faults'] = [{'at': '45s', 'for': '9s', 'cut': {'from': 'clients', 'to': 'brokers'}}]
+        self.assertEqual(run('--sample', '100', expect=limit, **case)['verdict'], 'pass')
+
     def test_a_power_loss_after_a_crash(self):
         case = {'topics': [{'name': 't', 'assignment': [[1]]}], 'clients': [load(1)],
                 'faults': [{'at': '10s', 'for': '20s', 'crash': 'broker(1)'},

@@ -16,6 +16,13 @@ def sweep(seeds, *options, **scenario):
 
 
 class Limits(Case):
+    def test_shrink_is_offered_only_for_a_seed_that_it_takes(self):
+        for seed, offered in (2**62 - 1, True), (2**62, False):
+            done = call(['sweep'], {**SHORT, 'expect': {'at most': {'acked': 1}}}, '--seeds',
+                        f'{seed}..{seed}')
+            self.assertIn('reproduce it:', done.stdout)
+            self.assertEqual('minimise it:' in done.stdout, offered)
+
     def test_seeds_are_grouped_by_the_limits_that_they_exceed(self):
         names = 't1', 't2'
         error = {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS'}

@@ -100,6 +100,14 @@ class Failures(Case):
         counts = ran([old, new, READER], cluster=first)['counts']
         self.assertAlmostEqual(counts['seconds without commits'], 19, delta=2)
 
+    def test_the_wait_for_a_restart_outlasts_the_timers_of_an_idle_twin(self):
+        config = {'transactional.id': 'x'}
+        twin = sink(name='q', config=config, start='5250ms', records=1)
+        for after in 3, 12, 30:
+            old = sink(rate='2/s', config=config, **{'restart after': f'{after}s'})
+            counts = ran([old, twin], '40s')['counts']
+            self.assertAlmostEqual(counts['seconds without commits'], after, delta=1)
+
     def test_with_kip_890_a_busy_producer_can_keep_its_twin_out(self):
         config = {'transactional.id': 'x'}
         result = ran([sink(config=config), sink(name='q', config=config, start='10s'), READER])
@@ -120,6 +128,27 @@ class Backlog(Case):
         self.assertEqual(reader_in(result, 'r-1')['delivered'], 1499)
         self.assertEqual(result['verdict'], 'inconclusive')
         self.assertIn('after they were due', str(result['remarks']))
+
+    def test_records_that_wait_for_a_commit_leave_limits_on_writes_in_doubt(self):
+        error = {'api': 'EndTxn', 'error': 'COORDINATOR_NOT_AVAILABLE'}
+        for clients, count, limit, verdict in (
+            ([], 'seconds without acks', 5, 'inconclusive'),
+            ([], 'seconds without writes', 5, 'inconclusive'),
+            ([], 'seconds without acks', 13, 'pass'),
+            ([producer(records=1)], 'seconds without writes', 5, 'inconclusive'),
+            ([producer(name='q')], 'seconds without writes of client q', 5, 'pass'),
+            ([producer()], 'seconds without writes of client p', 5, 'inconclusive'),
+        ):
+            result = ran([sink(), *clients], expect={'at most': {count: limit}},
+                         faults=[{'at': '5s', 'for': '10s', 'error code': error}])
+            self.assertEqual(result['verdict'], verdict, (count, limit, clients))
+
+    def test_an_abort_in_a_deleted_topic_leaves_aborted_records_in_doubt(self):
+        result = ran([sink('10s', rate='20/s')], expect={'at most': {'aborted records': 0}},
+                     faults=[{'at': '14s', 'delete topic': 't'},
+                             {'at': '15s', 'create topic': {'name': 't'}}])
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertRegex(str(result['reasons']), r'saw 0, and (7[5-9]|80) more are in doubt')
 
     def test_an_overloaded_producer_falls_behind_and_catches_up(self):
         heavy = sink(rate='100/s', config={'buffer.memory': '2MiB'}, **{'value size': '20KB'})
