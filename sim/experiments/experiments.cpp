@@ -27,16 +27,24 @@ struct Claim {
   const Impact::Reason* reason = nullptr;
 };
 
+// Controllers have the shared value, even if each broker has its own.
+std::int64_t greatest_of_brokers(const scenario::Cluster& cluster, const std::string& name) {
+  const std::int64_t shared =
+      scenario::config_number(cluster.config, scenario::ConfigKind::kServer, name);
+  std::int64_t most = shared;
+  for (const scenario::BrokerOverride& one : cluster.per_broker)
+    most = std::max(most, scenario::config_number(one.config, name, shared));
+  return most;
+}
+
 std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
                                       std::int64_t value) {
   constexpr std::array<std::string_view, 4> kScopes = {"broker:", "topic:", "client:", ""};
   std::vector<std::string> out = {fmt::format("{}{}={}",
                                               kScopes[static_cast<std::size_t>(advice.scope)],
                                               advice.setting, value_text(advice, value))};
-  if (!advice.bound.empty() &&
-      value / advice.bound_divisor < scenario::config_number(resolved.cluster.config,
-                                                             scenario::ConfigKind::kServer,
-                                                             std::string(advice.bound)))
+  if (!advice.bound.empty() && value / advice.bound_divisor <
+                                   greatest_of_brokers(resolved.cluster, std::string(advice.bound)))
     out.push_back(fmt::format("broker:{}={}", advice.bound, value / advice.bound_divisor));
   if (!advice.partner.empty()) out.push_back(fmt::format("broker:{}={}", advice.partner, value));
   return out;

@@ -8,8 +8,9 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/outcome/idle_faults.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/sample_resolution.hpp"
 
@@ -36,18 +37,35 @@ bool leads_after(const FailoverLog& log, PartitionRef partition, const LossEvent
   return log.of(partition).back().leader == id;
 }
 
+// A broker that is down is fenced, with or without records.
+bool hinders_followers(const Run& run, const scenario::Realised& fired) {
+  namespace faults = scenario::faults;
+  const scenario::Action& action = run.plan().model.faults[fired.fault].action;
+  const auto has_broker = [&brokers = run.driver().roster().brokers](const auto& nodes) {
+    return std::ranges::find_first_of(nodes, brokers) != nodes.end();
+  };
+  const auto* messages = action.as<faults::MessageSelection>();
+  if (messages == nullptr && action.as<faults::BetweenNodes>() == nullptr) {
+    const std::string_view name = action.descriptor().name;
+    return (name == "pause" || name == "slow node" || name == "disk slow") &&
+           has_broker(fired.nodes);
+  }
+  // A side that is left out is everybody else.
+  return (messages == nullptr || messages->api.empty() || messages->api == "Fetch") &&
+         (action->from.empty() || has_broker(fired.from)) &&
+         (action->receivers().empty() || has_broker(fired.to) || has_broker(fired.nodes));
+}
+
 // Whether a fault may have kept a follower behind in the exact run, but not in the sample, whose
-// records are too rare. A broker that is down leaves the ISR in both. An empty topic stands for
+// records are too rare. An empty topic stands for
 // any.
 bool may_hide_lag(const Run& run, const std::string& topic) {
-  const auto hinders = [&run](const scenario::Realised& one) {
-    constexpr std::array<std::string_view, 5> kEnds = {"crash", "stop", "restart", "power loss",
-                                                       "wipe"};
-    const std::string_view name = run.plan().model.faults[one.fault].action.descriptor().name;
-    return std::ranges::count(kEnds, name) == 0 && hits_servers(run, one);
-  };
-  return std::ranges::any_of(run.driver().realised(), hinders) &&
-         scenario::resolution_of(run.plan().model, topic).spacing > seconds(1);
+  const scenario::Model& model = run.plan().model;
+  const Duration lag_time = milliseconds(scenario::config_number(
+      model.cluster.config, scenario::ConfigKind::kServer, "replica.lag.time.max.ms"));
+  return std::ranges::any_of(run.driver().realised(),
+                             [&run](const auto& one) { return hinders_followers(run, one); }) &&
+         scenario::resolution_of(model, topic).spacing > std::min(seconds(1), lag_time / 10);
 }
 
 // Empty if each leader had the committed records of the one before it.

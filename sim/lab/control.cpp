@@ -258,10 +258,12 @@ void Control::hold_for_rest(Ticket ticket, VerdictRequest request,
   Judging& judging = request.judging;
   if (!judging.expect) judging.expect = options_.judging.expect;
   if (!judging.unique) judging.unique = options_.judging.unique;
-  const bool whole = request.heals && lab_.heal_for_verdict(judging.labels);
+  const auto hit = request.heals ? lab_.heal_for_verdict(judging.labels) : std::set<NodeIndex>{};
+  // Faults that stay may keep the cluster from being whole.
+  const bool whole = request.heals && judging.labels.empty();
   const auto unrest = [this, whole] { return whole ? lab_.unrest() : std::string(); };
   // What waits for its answer now has it first; a client may go on sending for ever.
-  const auto is_ready = [this, unrest, whole, request, next = std::size_t{0},
+  const auto is_ready = [this, unrest, whole, hit, request, next = std::size_t{0},
                          sent = lab_.ledger().attempts().size(),
                          ends = std::optional<Lab::LogEnds>()]() mutable {
     const auto& attempts = lab_.ledger().attempts();
@@ -271,7 +273,10 @@ void Control::hold_for_rest(Ticket ticket, VerdictRequest request,
     const auto is_asking = [&](const std::string& id) {
       return run::fits_any(request.judging.labels, id) && lab_.faults().asking(id);
     };
-    if (std::ranges::any_of(lab_.faults().ids(), is_asking)) return false;
+    if (std::ranges::any_of(lab_.faults().ids(), is_asking) ||
+        !std::ranges::all_of(hit, [this](NodeIndex one) { return lab_.serves(one); }) ||
+        !lab_.possible_loss(request.judging.topics).empty())
+      return false;
     // What acks=1 or acks=0 has brought may not be committed yet.
     if (!ends) ends = lab_.log_ends(request.judging.topics);
     return lab_.has_committed(*ends);

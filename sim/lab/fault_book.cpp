@@ -137,14 +137,18 @@ bool FaultBook::asking(const std::string& id) const {
   });
 }
 
-bool FaultBook::hit_servers(const std::string& id) const {
-  const std::vector<std::size_t>& parts = parts_.at(id);
-  return std::ranges::any_of(run_.driver().realised(), [&](const scenario::Realised& one) {
+std::set<NodeIndex> FaultBook::servers_hit(const std::string& id) const {
+  std::set<NodeIndex> out;
+  for (const scenario::Realised& one : run_.driver().realised()) {
     const scenario::Action& action = run_.plan().model.faults[one.fault].action;
-    return std::ranges::count(parts, one.fault) > 0 &&
-           action.as<scenario::faults::MessageSelection>() == nullptr &&
-           run::hits_servers(run_, one);
-  });
+    if (std::ranges::count(parts_.at(id), one.fault) == 0 ||
+        action.as<scenario::faults::MessageSelection>() != nullptr)
+      continue;
+    for (const NodeIndex node : one.nodes) {
+      if (std::ranges::count(run_.driver().roster().servers, node) > 0) out.insert(node);
+    }
+  }
+  return out;
 }
 
 FaultStatus FaultBook::status(const std::string& id) const {

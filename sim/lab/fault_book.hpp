@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,9 @@ class FaultBook {
   // Returns their ids. REQUIRES: they were checked, and have labels that are free.
   std::vector<std::string> add(const std::vector<scenario::Fault>& faults);
   void withdraw(const std::string& id);
+  // A verdict has ended it, and requires that it has fired.
+  void judge(const std::string& id) { judged_.insert(id); }
+  [[nodiscard]] bool all_judged() const { return judged_.size() == ids_.size(); }
 
   [[nodiscard]] bool has(const std::string& id) const { return parts_.contains(id); }
   // In the order of their coming; the first ones are those of the scenario.
@@ -50,8 +54,8 @@ class FaultBook {
   // These REQUIRE has(id).
   [[nodiscard]] std::uint64_t fired(const std::string& id) const;
   [[nodiscard]] bool asking(const std::string& id) const;
-  // Whether it has hit a server, or has cut a link between servers.
-  [[nodiscard]] bool hit_servers(const std::string& id) const;
+  // The servers that were its target, unless it only selects their messages.
+  [[nodiscard]] std::set<NodeIndex> servers_hit(const std::string& id) const;
   [[nodiscard]] FaultStatus status(const std::string& id) const;
 
  private:
@@ -64,6 +68,7 @@ class FaultBook {
   std::vector<std::string> ids_;
   // Indexes into the plan's faults: a scenario's `every` has become many.
   std::map<std::string, std::vector<std::size_t>> parts_;
+  std::set<std::string> judged_;
   std::vector<Instant> came_;
   std::size_t of_scenario_ = 0;
 };

@@ -8,6 +8,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/live/cluster.hpp"
+#include "engine/metadata/partition.hpp"
 #include "engine/rpc/request.hpp"
 #include "engine/server/expire.hpp"
 #include "engine/server/server_node.hpp"
@@ -58,16 +59,55 @@ run::RunOptions run_options(const std::vector<Gateway::Door>& doors, const Secur
   return options;
 }
 
-std::string unrest_of(const run::Run& run, const checkers::PartitionState& partition,
-                      Instant unfenced_at) {
+bool has_leader(const run::Run& run, const checkers::PartitionState& partition) {
   const checkers::ReplicaState* leader =
       partition.leader ? partition.replica(*partition.leader) : nullptr;
-  if (leader == nullptr || !partition.legitimate(*leader)) {
-    const bool for_good =
-        run.world().now() - unfenced_at >= kLeaderMayCome &&
-        explained_unavailability(run.suite().state(), run.world(), partition).has_value();
-    return for_good ? "" : "has no leader";
-  }
+  return leader != nullptr && partition.legitimate(*leader) &&
+         run.world().state(leader->node) == world::ProcessState::kUp;
+}
+
+bool is_leaderless_for_good(const run::Run& run, const checkers::PartitionState& partition,
+                            Instant unfenced_at) {
+  return run.world().now() - unfenced_at >= kLeaderMayCome &&
+         explained_unavailability(run.suite().state(), run.world(), partition).has_value();
+}
+
+// Whether its next leader may lack acknowledged records: they are not committed, a replica has
+// lost data, or one from outside the ISR may be elected.
+bool is_at_risk(const run::Run& run, const Ledger& ledger,
+                const checkers::PartitionState& partition) {
+  using Kind = checkers::LossEvent::Kind;
+  const auto& attempts = ledger.attempts();
+  const auto last = std::find_if(attempts.rbegin(), attempts.rend(), [&](const Attempt& one) {
+    return one.partition == partition.ref && one.outcome == Attempt::Outcome::kAcked;
+  });
+  if (last != attempts.rend() && last->base >= partition.ghost_end) return true;
+  // The machine of a crashed process may lose power later, which leaves no event of its own.
+  const bool power_losses = run.world().fault_counts().of(world::FaultKind::kPowerLoss) > 0;
+  const auto keeps_all = [&](const checkers::ReplicaState& replica) {
+    return std::ranges::none_of(partition.losses, [&](const checkers::LossEvent& one) {
+      return one.replica == replica.id && !one.over &&
+             (one.kind == Kind::kPowerLoss || one.kind == Kind::kWipe ||
+              (one.kind == Kind::kUncleanStop && power_losses));
+    });
+  };
+  const auto can_succeed = [&](const checkers::ReplicaState& replica) {
+    return partition.in(partition.isr, replica.id) && keeps_all(replica) &&
+           run.world().state(replica.node) == world::ProcessState::kUp;
+  };
+  const auto is_whole = [&](const checkers::ReplicaState& replica) {
+    return keeps_all(replica) &&
+           (replica.log_end >= partition.ghost_end ||
+            !(partition.promise.unclean_leader_election || partition.unclean_asked));
+  };
+  return partition.ghost_end > Offset(0) && std::ranges::none_of(partition.states, can_succeed) &&
+         !std::ranges::all_of(partition.states, is_whole);
+}
+
+std::string unrest_of(const run::Run& run, const checkers::PartitionState& partition,
+                      Instant unfenced_at) {
+  if (!has_leader(run, partition))
+    return is_leaderless_for_good(run, partition, unfenced_at) ? "" : "has no leader";
   const auto in_sync = [&partition](NodeId id) { return partition.in(partition.isr, id); };
   const bool whole = std::all_of(partition.replicas.begin(), partition.replicas.end(), in_sync);
   return whole ? "" : "has a replica that is not in the ISR";
@@ -281,37 +321,65 @@ void Lab::advance() {
 
 void Lab::heal(const std::vector<std::string>& labels) {
   if (run_.over()) return;
-  if (labels.empty()) end_sessions_of_dead_brokers();
+  if (labels.empty()) end_sessions_of_dead_brokers(run_.driver().roster().brokers);
   for (const std::string& id : faults_->ids()) {
     if (run::fits_any(labels, id)) faults_->withdraw(id);
   }
   if (labels.empty()) run_.driver().start_servers(run_.world());
 }
 
-bool Lab::heal_for_verdict(const std::vector<std::string>& labels) {
-  bool own = false, held = false;
+std::set<NodeIndex> Lab::heal_for_verdict(const std::vector<std::string>& labels) {
+  std::set<NodeIndex> own, held;
   for (const std::string& id : faults_->ids()) {
-    if (labels.empty() || !faults_->hit_servers(id)) continue;
     if (run::fits_any(labels, id)) {
-      own = true;
-    } else {
-      held = held || faults_->status(id).state == FaultStatus::State::kOn;
+      faults_->judge(id);
+      if (!labels.empty()) own.merge(faults_->servers_hit(id));
+    } else if (faults_->status(id).state == FaultStatus::State::kOn) {
+      held.merge(faults_->servers_hit(id));
     }
   }
-  const bool starts = own && !held && !run_.over();
-  if (starts) end_sessions_of_dead_brokers();
+  std::erase_if(own, [&](NodeIndex one) { return run_.over() || held.contains(one); });
+  std::vector<NodeIndex> brokers = run_.driver().roster().brokers;
+  std::erase_if(brokers, [&own](NodeIndex one) { return !own.contains(one); });
+  end_sessions_of_dead_brokers(brokers);
   heal(labels);
-  if (starts) run_.driver().start_servers(run_.world());
-  return labels.empty() || own;
+  const auto is_down = [this](NodeIndex one) {
+    return run_.world().state(one) != world::ProcessState::kUp;
+  };
+  if (std::ranges::any_of(own, is_down) && std::ranges::none_of(held, is_down))
+    run_.driver().start_servers(run_.world());
+  return own;
+}
+
+bool Lab::serves(NodeIndex server) const {
+  const checkers::NodeState& node = run_.suite().state().node(server);
+  return run_.world().state(server) == world::ProcessState::kUp &&
+         (std::ranges::count(run_.driver().roster().brokers, server) == 0 ||
+          (!node.fenced && node.broker_state == note::BrokerState::kRunning));
+}
+
+std::string Lab::possible_loss(const std::vector<std::string>& topics) const {
+  for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
+    const std::string* topic = run_.driver().watch().name_of(partition.ref.topic);
+    if (topic == nullptr || partition.deleted || !partition.exists() ||
+        metadata::is_internal(*topic) || !run::fits_any(topics, *topic))
+      continue;
+    const bool led =
+        has_leader(run_, partition) || is_leaderless_for_good(run_, partition, unfenced_at_);
+    if (!led && is_at_risk(run_, ledger_, partition)) {
+      return fmt::format("{}-{} has no leader, so a loss of its records would not show yet", *topic,
+                         partition.ref.partition.value());
+    }
+  }
+  return {};
 }
 
 // A broker that comes back is refused for as long as its old session lasts.
-void Lab::end_sessions_of_dead_brokers() {
+void Lab::end_sessions_of_dead_brokers(const std::vector<NodeIndex>& brokers) {
   world::World& world = run_.world();
-  for (const NodeIndex broker : run_.driver().roster().brokers) {
-    const bool serves =
-        run_.suite().state().node(broker).broker_state == note::BrokerState::kRunning;
-    if (world.state(broker) == world::ProcessState::kUp && serves) continue;
+  for (const NodeIndex broker : brokers) {
+    const bool runs = run_.suite().state().node(broker).broker_state == note::BrokerState::kRunning;
+    if (world.state(broker) == world::ProcessState::kUp && runs) continue;
     auto expire = std::make_shared<server::Expire>();
     expire->broker = world.node_id(broker);
     for (const NodeIndex controller : run_.driver().roster().controllers) {
@@ -334,8 +402,7 @@ std::string Lab::unrest() const {
     return fmt::format("{} is not running{}{}", world.name(server), why.empty() ? "" : ": ", why);
   }
   for (const NodeIndex broker : run_.driver().roster().brokers) {
-    const bool serves = state.node(broker).broker_state == note::BrokerState::kRunning;
-    if (state.node(broker).fenced || !serves) return world.name(broker) + " is fenced";
+    if (!serves(broker)) return world.name(broker) + " is fenced";
   }
   for (const auto& [ref, placed] : run_.driver().watch().partitions()) {
     const checkers::PartitionState* partition = state.find(ref);

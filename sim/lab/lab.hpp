@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/lab/fault_book.hpp"
@@ -69,9 +70,14 @@ class Lab final : private world::Observer {
 
   // The faults end and strike no more. Without labels: all, and servers that are down start.
   void heal(const std::vector<std::string>& labels);
-  // The same before a verdict, which also starts the servers if these faults have hit one and no
-  // other fault holds one. Returns whether the verdict must wait for the cluster to converge.
-  [[nodiscard]] bool heal_for_verdict(const std::vector<std::string>& labels);
+  // The same before a verdict. Returns the servers that the faults with these labels have hit, and
+  // that no other fault holds. They are started, and their old sessions end.
+  [[nodiscard]] std::set<NodeIndex> heal_for_verdict(const std::vector<std::string>& labels);
+  // Whether it runs and, as a broker, is unfenced.
+  [[nodiscard]] bool serves(NodeIndex server) const;
+  // Names a partition of these topics that may have lost acknowledged records, which will show
+  // only when it has a leader again. Empty if there is none.
+  [[nodiscard]] std::string possible_loss(const std::vector<std::string>& topics) const;
   // What keeps a healed cluster from being whole; empty: nothing.
   [[nodiscard]] std::string unrest() const;
 
@@ -111,7 +117,7 @@ class Lab final : private world::Observer {
   [[nodiscard]] Instant real_now() const;
   [[nodiscard]] Instant next_time() const { return run_.driver().next_time(run_.world()); }
   void catch_up();
-  void end_sessions_of_dead_brokers();
+  void end_sessions_of_dead_brokers(const std::vector<NodeIndex>& brokers);
 
   live::LogLines& log_;
   bool logs_;

@@ -12,11 +12,11 @@
 
 namespace logarium::lab {
 
+class Lab;
+
 // Those whose last request came before the first of the verdict's topics was created.
 [[nodiscard]] std::set<history::ClientId> clients_of_earlier_tests(const Lab& lab,
                                                                    const run::Evidence& evidence);
-
-class Lab;
 
 // Records beyond what the group has committed. Empty while it has no partition. The offsets of a
 // deleted group do not count, because a test may delete it to read everything again.

@@ -99,12 +99,9 @@ void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& 
     }
   }
   // A test may have no fault. Its pattern is no misspelling if it fits its topics, unless a fault
-  // that another label may hide has not ended.
+  // has had no verdict, perhaps because its label is wrong.
   std::vector<std::string> patterns = judging.labels;
-  const auto has_ended = [&faults](const std::string& id) {
-    return faults.status(id).state == FaultStatus::State::kEnded;
-  };
-  if (!patterns.empty() && std::ranges::all_of(faults.ids(), has_ended)) {
+  if (faults.all_judged()) {
     std::erase_if(patterns, [&judging](const std::string& one) {
       return std::ranges::count(judging.topics, one) > 0;
     });
@@ -301,6 +298,8 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   reads.add_wrong_commits(evidence);
   reads.add_awaited_topics(evidence);
   add_left_undone(lab, evidence);
+  if (std::string why = unrest.empty() ? lab.possible_loss(judging.topics) : ""; !why.empty())
+    evidence.doubts.push_back(std::move(why));
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {
     evidence.remarks.push_back("the cluster is degraded: " + why);
   }

@@ -496,10 +496,9 @@ std::optional<std::pair<std::string, ErrorCode>> WireCommits::failing_transactio
       committed.insert(who.key);
   }
   for (const auto& [who, state] : committers_) {
-    if (who.kind != Committer::Kind::kTransactions || state.error == ErrorCode::kNone ||
-        committed.contains(who.key) || evidence.uncovered.contains(who))
-      continue;
-    if (evidence.topics.empty() || !topics_of(who).empty()) return std::pair(who.key, state.error);
+    if (who.kind == Committer::Kind::kTransactions && state.error != ErrorCode::kNone &&
+        !committed.contains(who.key) && !evidence.uncovered.contains(who))
+      return std::pair(who.key, state.error);
   }
   return std::nullopt;
 }

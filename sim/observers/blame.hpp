@@ -260,6 +260,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
+  [[nodiscard]] Advice request_timeout(const Request& request) const;
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Advice message_limit(NodeIndex producer, const PartitionState& partition) const;
   [[nodiscard]] Advice session_timeout(std::optional<NodeIndex> broker) const;

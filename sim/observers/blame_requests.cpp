@@ -42,6 +42,14 @@ Advice Blame::message_limit(NodeIndex producer, const PartitionState& partition)
   return {"max.message.bytes", Advice::Scope::kTopic, limit, own->max_request_size};
 }
 
+// A consumer's timeout must outlast a fetch that the broker holds.
+Advice Blame::request_timeout(const Request& request) const {
+  const ConsumerConfig* consumer = consumer_config(request.client);
+  const std::int64_t held_ms = consumer == nullptr ? 0 : consumer->fetch_max_wait_ms;
+  return shorter("request.timeout.ms", Advice::Scope::kClient, request.config->request_timeout_ms,
+                 std::max<std::int64_t>(2000, held_ms + 1000));
+}
+
 // The client's timer that ends its wait for a broker that says nothing.
 Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   if (request.config == nullptr) return {};
@@ -60,8 +68,7 @@ Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
     return shorter("max.poll.interval.ms", Advice::Scope::kClient, *join,
                    request.config->request_timeout_ms);
   }
-  Advice advice = shorter("request.timeout.ms", Advice::Scope::kClient,
-                          request.config->request_timeout_ms, 2000);
+  Advice advice = request_timeout(request);
   // A member gives its coordinator up after a session without an answered heartbeat.
   if (request.blocker.heartbeats && consumer_config(request.client)->session_timeout_ms <=
                                         std::min(advice.value, 2 * advice.other))
@@ -167,8 +174,7 @@ std::optional<Cause> Blame::unanswered_metadata(const Request& request,
   const std::optional<NodeIndex> asked = scene_.state.server_index(*blocker.metadata_from);
   std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt;
   if (cause) {
-    cause->advice = shorter("request.timeout.ms", Advice::Scope::kClient,
-                            request.config->request_timeout_ms, 2000);
+    cause->advice = request_timeout(request);
   } else if (asked && obstacle(request.client, *asked) == world::Obstacle::kDelay) {
     cause = Cause{Why::kSlowNetwork, asked};
   }

@@ -124,20 +124,6 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
   return out;
 }
 
-bool hits_servers(const Run& run, const scenario::Realised& fired) {
-  const auto has_server = [&run](const std::vector<NodeIndex>& nodes) {
-    const std::vector<NodeIndex>& servers = run.driver().roster().servers;
-    const std::vector<NodeIndex>& ensemble = run.driver().roster().zookeepers;
-    return std::ranges::find_first_of(nodes, servers) != nodes.end() ||
-           std::ranges::find_first_of(nodes, ensemble) != nodes.end();
-  };
-  // A side that is left out is everybody else.
-  const scenario::Action& action = run.plan().model.faults[fired.fault].action;
-  if (!action->target.empty()) return has_server(fired.nodes);
-  return !action.descriptor().is_admin() && (action->from.empty() || has_server(fired.from)) &&
-         (action->receivers().empty() || has_server(fired.to));
-}
-
 std::map<std::size_t, AppliedFault> applied_faults_of(const Run& run) {
   std::map<std::size_t, AppliedFault> out;
   for (const scenario::Realised& one : run.driver().realised()) {

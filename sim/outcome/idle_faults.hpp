@@ -23,7 +23,4 @@ void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& o
 // Its label, else its action.
 [[nodiscard]] std::string name_of(const scenario::Fault& fault);
 
-// Whether its target was a server, or it applied to messages between servers.
-[[nodiscard]] bool hits_servers(const Run& run, const scenario::Realised& fired);
-
 }  // namespace logarium::run

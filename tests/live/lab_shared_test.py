@@ -24,19 +24,42 @@ def test_the_verdict_waits_for_the_servers_that_its_faults_have_hit(fault):
 
 
 def test_a_server_that_another_test_keeps_down_stays_down():
-    with Lab(*TOPICS) as lab:
+    with Lab('--brokers', 5, '--topic', 't1-a') as lab:
         lab.client().produce(records(1), topic='t1-a')
-        lab.fault({'label': 't2-down', 'crash': 'broker(3)'})
-        lab.fault({'label': 't1-slow', 'latency': {'api': 'Fetch', 'by': '1ms'}, 'optional': True})
-        has(lab.judge(**FIRST), verdict='pass')
-        lab.fault({'label': 't1-down', 'crash': 'broker(2)'})
-        says(lab.judge(**FIRST, quiesce={'within': '1s'})['reasons'], 'broker-3 is not running')
+        lab.fault({'label': 't2-down', 'crash': 'follower(t1-a-0)[0]'})
+        lab.fault({'label': 't1-down', 'crash': 'follower(t1-a-0)[1]'})
+        verdict = lab.judge(**FIRST)
+        has(verdict, verdict='pass')
+        says(verdict['report'], 'is not running')
+        has(lab.status('t2-down'), state='on')
 
 
-def test_a_test_needs_no_fault_unless_one_with_another_label_waits():
+def test_a_loss_through_the_fault_of_another_test_is_no_pass():
+    with Lab(*TOPICS) as lab:
+        lab.client().produce(records(10), topic='t1-a')
+        lab.fault({'label': 't1-none', 'optional': True, **refusing('REQUEST_TIMED_OUT')})
+        lab.fault({'label': 't2-wipe', 'wipe': 'brokers'})
+        verdict = lab.judge(**FIRST, quiesce={'within': '1s'})
+        has(verdict, verdict='inconclusive')
+        says(verdict['reasons'], 't1-a-0 has no leader, so a loss')
+
+
+@with_each(('power loss', 'brokers', 'inconclusive'), ('crash', 'brokers', 'pass'),
+           ('power loss', 'leader(orders-0)', 'pass'))
+def test_a_verdict_without_healing_does_not_pass_while_a_loss_cannot_show(case):
+    fault, target, verdict = case
+    with Lab() as lab:
+        lab.client().produce(records(10))
+        lab.fault({fault: target})
+        has(lab.judge(heal='none'), verdict=verdict)
+
+
+def test_a_test_needs_no_fault_unless_one_has_had_no_verdict():
     with Lab(*TOPICS) as lab:
         lab.client().produce(records(1), topic='t2-a')
-        lab.fault({'label': 't1-never', **refusing('REQUEST_TIMED_OUT', topic='t1-a')})
+        lab.fault({'label': 't1-never', 'for': '1ms',
+                   **refusing('REQUEST_TIMED_OUT', topic='t1-a')})
+        time.sleep(0.05)
         says(lab.judge(**SECOND)['reasons'], 'there has been no fault "t2-*"')
         says(lab.judge(**FIRST)['reasons'], 'never fired')
         has(lab.judge(**SECOND), verdict='pass')

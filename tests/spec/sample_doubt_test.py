@@ -61,6 +61,9 @@ class Doubts(unittest.TestCase):
                            {'at': '48s', 'crash': 'broker(1)'}]}
         self.assertGreater(run(**case)['counts']['lost'], 80)
         self.assertEqual(run('--sample', '100', **case)['verdict'], 'inconclusive')
+        refused = {'api': 'Fetch', 'error': 'UNKNOWN_SERVER_ERROR', 'target': 'broker(1)'}
+        other = {**case, 'faults': [{'at': '1s', 'error code': refused}, case['faults'][1]]}
+        self.assertEqual(run('--sample', '100', **other)['verdict'], 'inconclusive')
         del case['topics'][0]['config']
         self.assertEqual(run('--sample', '100', **case)['verdict'], 'pass')
         case['faults'] = [{**case['faults'][0], 'for': '47s'}]

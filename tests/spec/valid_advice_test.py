@@ -20,8 +20,10 @@ def explained(**scenario):
 class Settings(unittest.TestCase):
     def test_a_lag_time_comes_with_a_shorter_wait_for_fetches(self):
         cut = [{'at': '5s', 'for': '50s', 'cut': {'from': 'broker(1)', 'to': 'broker(3)'}}]
-        for wait, needs in (6000, True), (500, False):
-            text = explained(cluster={'config': {'replica.fetch.wait.max.ms': wait}}, faults=cut)
+        slow = {'config': {'replica.fetch.wait.max.ms': 6000}}
+        for cluster, needs in ((slow, True), ({'per broker': [{'broker': 2, **slow}]}, True),
+                               ({}, False)):
+            text = explained(cluster=cluster, faults=cut)
             self.assertIn('with replica.lag.time.max.ms=5000: writes', text)
             self.assertEqual('needs replica.fetch.wait.max.ms=2500' in text, needs)
 
@@ -39,8 +41,8 @@ class Settings(unittest.TestCase):
                               'faults': [{'at': '20s', 'power loss': 'broker(1)'}]},
                     '--explain', '--json')
         (tried,) = (one for one in json.loads(done.stdout)['experiments']
-                    if one['setting'] == 'request.timeout.ms' and one['to'] == '5000')
-        self.assertFalse(tried['harmful'], tried)
+                    if one['setting'] == 'request.timeout.ms')
+        self.assertTrue(tried['effect'] and not tried['harmful'], tried)
 
     def test_a_replication_factor_does_not_change_an_existing_topic(self):
         text = explained(cluster={'config': {'offsets.topic.replication.factor': 1}},
