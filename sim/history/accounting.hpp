@@ -49,9 +49,8 @@ using ReadBack = std::function<std::optional<Log>(PartitionRef)>;
 // Beside the counts in Writer.
 struct WriterAccount {
   std::int64_t lost = 0, deleted = 0;
-  std::int64_t aborted = 0;  // acknowledged, in a transaction that was aborted
-  std::int64_t undecided =
-      0;  // of `deleted`: their transaction was open, or they were unreplicated
+  std::int64_t aborted = 0;    // acknowledged, in a transaction that was aborted
+  std::int64_t undecided = 0;  // of `deleted`: in an open transaction, or unreplicated
   std::int64_t stored_twice = 0, possibly_stored_twice = 0;  // each further copy counts
   std::int64_t reordered = 0;  // stored behind a record that was sent later
   std::int64_t unstored = 0;   // sent with acks=0, and not in a log from which nothing was removed

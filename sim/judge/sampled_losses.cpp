@@ -57,8 +57,7 @@ bool hinders_followers(const Run& run, const scenario::Realised& fired) {
 }
 
 // Whether a fault may have kept a follower behind in the exact run, but not in the sample, whose
-// records are too rare. An empty topic stands for
-// any.
+// records are too rare. An empty topic stands for any.
 bool may_hide_lag(const Run& run, const std::string& topic) {
   const scenario::Model& model = run.plan().model;
   const Duration lag_time = milliseconds(scenario::config_number(

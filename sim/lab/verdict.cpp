@@ -236,9 +236,11 @@ void add_last_errors(const Ledger& ledger, history::History& history) {
   }
 }
 
-void note_counts_of_whole_lab(const scenario::Expect& expect, run::Evidence& evidence) {
+void note_counts_of_whole_lab(const scenario::Expect& expect, const FaultBook& faults,
+                              run::Evidence& evidence) {
   using scenario::Count;
   std::set<std::string> names(expect.happened.begin(), expect.happened.end());
+  std::erase_if(names, [&faults](const std::string& name) { return faults.has(name); });
   for (const auto* limits : {&expect.at_least, &expect.at_most}) {
     for (const auto& [name, limit] : *limits) {
       if (!scenario::parse_count_name(name).value().count->has(Count::kByTopic | Count::kByGroup |
@@ -280,7 +282,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);
   add_missing_topics(expect.outputs, lab, evidence);
-  note_counts_of_whole_lab(expect, evidence);
+  note_counts_of_whole_lab(expect, lab.faults(), evidence);
   if (copy.plan().model.clients.empty()) {
     leave_out_unknowable(expect, evidence.remarks);
     add_silence(lab, fates, run::wants_no_writes(expect), evidence);
