@@ -56,10 +56,12 @@ class RollingRestart(Case):
     def test_a_wait_that_moves_to_another_partition_is_no_gain(self):
         topic = {'name': 't', 'assignment': [[1, 2], [2, 3], [3, 1]], 'config': MIN_ISR}
         case = {'topics': [topic], 'clients': [producer(rate='100/s')], 'duration': '100s',
-                'faults': restarts(10, 30, 50)}
+                'faults': restarts(10, 30, 50), 'seed': 2}
         (tried,) = (one for one in run('--explain', **case)['experiments']
                     if one['setting'] == SESSION)
-        control = run('--set', f'{SESSION}=3000', **case)['availability']['without_writes']
+        options = [word for one in tried['set'] for word in ('--set', one)]
+        control = run(*options, **case)['availability']['without_writes']
+        self.assertEqual(tried['wait'], 'writes to t')
         self.assertAlmostEqual(tried['after_s'], control[0]['total_s'], delta=1.5)
 
     def test_a_single_replica_is_named(self):
