@@ -249,13 +249,17 @@ void Consumer::on_reply(Context& c, const rpc::Reply& reply) {
 
 void Consumer::on_metadata(Context& c) {
   for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
-    if (partitions_[slot].state == State::kUnassigned) continue;
-    learn_topic(c, slot);
-    check_leader(c, slot);
+    if (partitions_[slot].state != State::kUnassigned) learn_topic(c, slot);
   }
   if (group_) {
     match_topics(c);
     group_->member().on_metadata(c, group_->link);
+    // As in Java, a rebalance that this metadata causes commits the positions before a new leader
+    // epoch makes them wait for validation.
+    run_group(c);
+  }
+  for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
+    if (partitions_[slot].state != State::kUnassigned) check_leader(c, slot);
   }
   raise_denied_topics(c);
   run(c);

@@ -241,9 +241,12 @@ void Consumer::partition_answered(Context& c, FetchSession& session,
     p.position = data.records->front().base_offset;
   }
   if (data.error_code != ErrorCode::kNone) {
+    const std::uint64_t version = c.metadata.version();
     c.metadata.learn_leader(p.name.topic, p.name.partition, NodeId(data.current_leader.leader_id),
                             LeaderEpoch(data.current_leader.leader_epoch));
-    fetch_refused(c, slot, data.error_code, session.node);
+    if (c.metadata.version() != version) check_leader(c, slot);
+    // Java ignores the error once the position awaits validation, so it asks for no metadata.
+    if (p.state == State::kFetching) fetch_refused(c, slot, data.error_code, session.node);
     return;
   }
   p.failures = 0;
