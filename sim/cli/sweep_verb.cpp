@@ -26,18 +26,6 @@
 namespace logarium::cli {
 namespace {
 
-// Complained of when it does.
-bool junit_overwrites(const CiOutput& ci, const std::string& results) {
-  if (ci.junit.empty() || results.empty()) return false;
-  std::error_code error;
-  const auto resolved = [&error](const std::string& path) {
-    return std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  };
-  if (resolved(ci.junit) != resolved(results) || error) return false;
-  complain(fmt::format("sweep: --junit {} would overwrite the results file", ci.junit));
-  return true;
-}
-
 // Seeds, shard and time as the command line says. Empty, and complained of, when one is wrong.
 struct SweepPlan {
   explore::SeedRange seeds;
@@ -70,7 +58,6 @@ std::optional<SweepPlan> plan_of(const SweepVerb& verb) {
     complain("sweep: --shrink writes scenarios to the current folder, which is not writable");
     return std::nullopt;
   }
-  if (junit_overwrites(verb.ci, verb.results)) return std::nullopt;
   out.limits.until_failure = verb.until_failure;
   if (verb.time.empty()) return out;
   const scenario::UnitValue time = scenario::parse_unit(scenario::Unit::kDuration, verb.time);
@@ -90,7 +77,7 @@ ExitCode report(const explore::SweepResult& result, const explore::ResultsOf& wh
   if (result.trouble) complain("sweep: " + result.trouble->message);
   if (!result.out_of_memory.empty()) {
     complain("logarium: " + result.out_of_memory);
-    if (result.seeds == 0) return ExitCode::kBadInput;
+    if (result.seeds == 0) return refuse_for_ci(ci, whose.path, ExitCode::kBadInput);
   } else if (!result.complete) {
     complain("sweep: cannot start worker processes");
   }
@@ -177,14 +164,18 @@ bool holds_sweep(const explore::ResultsFile& file, const std::string& id) {
 }  // namespace
 
 ExitCode sweep(const SweepVerb& verb) {
+  if (junit_overwrites(verb.ci, {verb.scenario, verb.results})) return ExitCode::kBadInput;
+  const auto refuse = [&verb](ExitCode code = ExitCode::kBadInput) {
+    return refuse_for_ci(verb.ci, verb.scenario, code);
+  };
   const std::optional<SweepPlan> plan = scheduler_options_fit(verb) ? plan_of(verb) : std::nullopt;
-  if (!plan) return ExitCode::kBadInput;
+  if (!plan) return refuse();
   const std::optional<scenario::Model> model = chosen_model(
       {"sweep", verb.scenario, verb.settings, verb.rules_on, scenario::Naming::kSites});
-  if (!model) return ExitCode::kBadInput;
+  if (!model) return refuse();
   if (model->sites && (verb.coverage || verb.shrink)) {
     complain("sweep: --coverage and --shrink do not support a scenario with several sites");
-    return ExitCode::kBadInput;
+    return refuse();
   }
   const explore::ResultsOf of =
       explore::results_of(*model, verb.origin_path.empty() ? verb.scenario : verb.origin_path,
@@ -196,7 +187,7 @@ ExitCode sweep(const SweepVerb& verb) {
   auto swept = verb.scheduler.empty()
                    ? sweep_here(verb, *plan, *model, of, progress)
                    : sweep_on_slurm(verb, shard_job(verb, plan->seeds, of), progress);
-  if (const auto* refused = std::get_if<ExitCode>(&swept)) return *refused;
+  if (const auto* refused = std::get_if<ExitCode>(&swept)) return refuse(*refused);
   auto& result = std::get<explore::SweepResult>(swept);
   result.sample = model->sample;
   result.has_sites = model->sites != nullptr;
@@ -209,37 +200,31 @@ ExitCode sweep(const SweepVerb& verb) {
 }
 
 ExitCode merge(const MergeVerb& verb) {
+  const auto refuse = [&verb](const std::string& why) {
+    complain("sweep merge: " + why);
+    return refuse_for_ci(verb.ci, "sweep merge", ExitCode::kBadInput);
+  };
   const Progress clock(0, "seeds");
   std::vector<explore::KeptResults> files;
   for (const std::string& path : verb.files) {
     Result<explore::ResultsFile> file = explore::ResultsFile::read(path);
-    if (!file) {
-      complain("sweep merge: " + file.error().message);
-      return ExitCode::kBadInput;
-    }
+    if (!file) return refuse(file.error().message);
     files.emplace_back(std::move(file).value());
   }
   const auto is_wanted = [&verb](const auto& one) { return holds_sweep(one.file(), *verb.id); };
   if (verb.id && std::ranges::none_of(files, is_wanted)) {
-    complain(
-        "sweep merge: --id: no shard of that sweep has run; the files have another scenario, "
-        "other seeds or another version of the program");
-    return ExitCode::kBadInput;
+    return refuse(
+        "--id: no shard of that sweep has run; the files have another scenario, other seeds or "
+        "another version of the program");
   }
   Result<explore::SweepResult> merged = explore::merge(files);
-  if (!merged) {
-    complain("sweep merge: " + merged.error().message);
-    return ExitCode::kBadInput;
-  }
+  if (!merged) return refuse(merged.error().message);
   const explore::ResultsOf& of = files.front().file().of();
   const scenario::ReadResult swept = scenario::read(of.scenario, of.name, scenario::Naming::kSites);
   explore::SweepResult& result = merged.value();
   result.sample = swept.model.sample;
   result.has_sites = swept.model.sites != nullptr;
-  const auto refuse_coverage = [](const std::string& why) {
-    complain("sweep merge: --coverage: " + why);
-    return ExitCode::kBadInput;
-  };
+  const auto refuse_coverage = [&](const std::string& why) { return refuse("--coverage: " + why); };
   if (of.fingerprint != trace::source_fingerprint()) {
     const std::string other = "the results are of another version of the program";
     // Only that version knows which marks and properties its runs could have reached.

@@ -1,6 +1,8 @@
 #include "sim/command/ci_output.hpp"
 
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 
 #include "sim/command/output.hpp"
@@ -18,6 +20,24 @@ bool write_for_ci(const CiOutput& ci, const std::vector<run::CheckedRun>& runs) 
   file.close();
   if (!file) complain("--junit " + ci.junit + ": cannot be written");
   return file.good();
+}
+
+ExitCode refuse_for_ci(const CiOutput& ci, const std::string& file, ExitCode code) {
+  (void)write_for_ci(ci, {{file, file, std::nullopt, run::Verdict::kInconclusive, false,
+                           "it was not run; the command's output has the cause", ""}});
+  return code;
+}
+
+bool junit_overwrites(const CiOutput& ci, const std::vector<std::string>& files) {
+  return !ci.junit.empty() && std::ranges::any_of(files, [&ci](const std::string& file) {
+    std::error_code error;
+    const auto resolved = [&error](const std::string& path) {
+      return std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+    };
+    if (file.empty() || resolved(ci.junit) != resolved(file) || error) return false;
+    complain("--junit " + ci.junit + " would overwrite another file of this command");
+    return true;
+  });
 }
 
 }  // namespace logarium::cli

@@ -280,12 +280,15 @@ ExitCode run_folder(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
 
 ExitCode run(const RunVerb& verb) {
   std::error_code ignored;
-  if (!can_write_page(verb.html)) return ExitCode::kBadInput;
+  if (junit_overwrites(verb.ci, {verb.scenario, verb.html, verb.record}))
+    return ExitCode::kBadInput;
+  if (!can_write_page(verb.html)) return refuse_for_ci(verb.ci, verb.scenario, ExitCode::kBadInput);
   std::optional<Interrupt> interrupt;
   if (!verb.elsewhere) interrupt.emplace();
   std::vector<run::CheckedRun> runs;
   const bool folder = std::filesystem::is_directory(verb.scenario, ignored);
   const ExitCode code = folder ? run_folder(verb, runs) : run_file(verb, runs);
+  if (runs.empty()) return refuse_for_ci(verb.ci, verb.scenario, code);
   return write_for_ci(verb.ci, runs) ? code : ExitCode::kOwnFailure;
 }
 

@@ -370,7 +370,7 @@ void note_idle_topics(Drill& drill, Duration failure) {
   std::map<std::string, double> choices;  // of a partition during a failure, by topic
   for (const scenario::Client& client : drill.steady.clients) {
     if (client.kind != scenario::ClientKind::kProducer) continue;
-    const bool sticky = !client.keys && drill.layout.topics.contains(client.topic) &&
+    const bool sticky = !client.has_keys() && drill.layout.topics.contains(client.topic) &&
                         drill.layout.topics.at(client.topic).assignment.size() > 1;
     const std::int64_t together =
         sticky ? scenario::config_number(client.config, "batch.size", ProducerConfig{}.batch_size) /

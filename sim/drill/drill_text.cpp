@@ -199,7 +199,7 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
     out += fmt::format("  {} instead of {}{}{}\n", run::tried_text(trial.setting, trial.to),
                        trial.from, cost.empty() ? "" : "; ", cost);
     if (!where.empty()) out += "    set on " + printable(some_of(where)) + '\n';
-    out += run::bound_text(trial.set);
+    out += run::bound_text(trial.setting, trial.set);
     out += !trial.problem.empty()
                ? fmt::format("    not tested: {}\n", printable(trial.problem))
                : fmt::format("    {} ({}): {} wait {} instead of {}\n",

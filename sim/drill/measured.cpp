@@ -239,9 +239,10 @@ std::vector<Trial> trials_of(const scenario::Model& model, run::Outcome outcome,
   for (const run::Experiment& one : run::try_advice(model, outcome, {})) {
     // A second trial only shows that a longer timeout is worse.
     if (!out.empty() && out.back().setting == one.setting) continue;
+    // A wait of up to a second counts as none.
+    const bool gains = std::max(one.after, history::kStall) * 20 < one.before * 19;
     out.push_back({one.setting, one.from, one.to, one.settings, one.subject, one.before.whole_ms(),
-                   one.after.whole_ms(),
-                   one.effect && one.after * 20 < one.before * 19 && !one.harmful, one.problem,
+                   one.after.whole_ms(), one.effect && gains && !one.harmful, one.problem,
                    one.harmful, one.side_effects});
   }
   return out;

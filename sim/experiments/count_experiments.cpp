@@ -15,9 +15,17 @@ std::optional<CountExperiment> count_with(const RecordAdvice& advice, scenario::
                                           const Finisher& finish) {
   CountExperiment out{advice};
   out.before = out.after = outcome.counts.at(advice.count);
-  for (const auto& change : advice.changes) model = with_changed_faults(std::move(model), change);
+  const scenario::Model resolved = scenario::resolve(model, outcome.seed).model;
+  std::vector<checkers::SettingChange> initial;
+  for (const checkers::SettingChange& change : advice.changes) {
+    const scenario::Setting setting = scenario::parse_setting(set_options({change})[0]).value();
+    const bool keeps = change_faults(model, resolved, change) &&
+                       setting.scope == scenario::SettingScope::kTopic &&
+                       goes_further(initial_value(resolved, setting.of, change.name), change);
+    if (!keeps) initial.push_back(change);
+  }
   const Result<scenario::Model> changed =
-      scenario::with_settings(model, set_options(advice.changes), scenario::SameValue::kFine);
+      scenario::with_settings(model, set_options(initial), scenario::SameValue::kFine);
   if (!changed) {
     out.problem = changed.error().message;
     return out;

@@ -93,26 +93,20 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
 }
 
 // Empty unless a topic's value goes further already, which a setting for all topics would undo.
-std::vector<std::string> for_some_topics(const scenario::Model& model,
-                                         const scenario::Model& resolved, const Claim& claim,
-                                         std::int64_t value) {
-  const std::string name(claim.reason->cause.advice.setting);
-  std::int64_t shared =
-      scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
-  if (name == "max.message.bytes")
-    shared = scenario::config_number(resolved.cluster.config, "message.max.bytes", shared);
+std::optional<std::vector<std::string>> for_some_topics(const scenario::Model& model,
+                                                        const scenario::Model& resolved,
+                                                        const checkers::SettingChange& change) {
   std::vector<std::string> out;
-  const bool lowers = value < claim.reason->cause.advice.value;
   bool undoes = false;
-  for (const scenario::Topic& topic : resolved.topics) {
-    if (std::ranges::count(model.topics, topic.name, &scenario::Topic::name) == 0) continue;
-    const std::int64_t own = scenario::config_number(topic.config, name, shared);
-    if (own == value) continue;
-    const bool further = (own < value) == lowers;
-    undoes = undoes || further;
-    if (!further) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
+  for (const scenario::Topic& topic : model.topics) {
+    const std::int64_t own = initial_value(resolved, topic.name, change.name);
+    if (goes_further(own, change)) {
+      undoes = true;
+    } else if (std::to_string(own) != change.to) {
+      out.push_back(fmt::format("topic:{}:{}={}", topic.name, change.name, change.to));
+    }
   }
-  return undoes ? out : std::vector<std::string>{};
+  return undoes ? std::optional(out) : std::nullopt;
 }
 
 // A topic or client keeps its value if that goes further, a client also if its config forbids the
@@ -121,22 +115,27 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
                                       const Claim& claim, std::int64_t value,
                                       Experiment& experiment) {
   const Advice& advice = claim.reason->cause.advice;
-  const auto apply = [&](const std::vector<std::string>& settings) {
-    const checkers::SettingChange change{{}, experiment.setting, experiment.from, experiment.to};
-    return scenario::with_settings(with_changed_faults(model, change), settings,
-                                   scenario::SameValue::kFine);
+  const checkers::SettingChange change{{}, experiment.setting, experiment.from, experiment.to};
+  scenario::Model with_faults = model;
+  const bool by_fault = change_faults(with_faults, resolved, change);
+  const auto apply = [&with_faults](const std::vector<std::string>& settings) {
+    return scenario::with_settings(with_faults, settings, scenario::SameValue::kFine);
   };
   if (advice.scope == Advice::Scope::kTopic) {
-    if (auto some = for_some_topics(model, resolved, claim, value); !some.empty()) {
-      some.insert(some.end(), experiment.settings.begin() + 1, experiment.settings.end());
-      experiment.settings = std::move(some);
+    if (auto some = for_some_topics(model, resolved, change);
+        some && (by_fault || !some->empty())) {
+      some->insert(some->end(), experiment.settings.begin() + 1, experiment.settings.end());
+      experiment.settings = *std::move(some);
     }
   }
-  // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
-  if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas" &&
-      std::ranges::count(model.topics, group::kOffsetsTopic, &scenario::Topic::name) > 0)
-    experiment.settings.front() =
-        fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value);
+  if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas") {
+    const std::string offsets(group::kOffsetsTopic);
+    // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
+    if (std::ranges::count(model.topics, offsets, &scenario::Topic::name) > 0)
+      experiment.settings.front() = fmt::format("topic:{}:{}={}", offsets, advice.setting, value);
+    if (by_fault && goes_further(initial_value(resolved, offsets, change.name), change))
+      experiment.settings.erase(experiment.settings.begin());
+  }
   Result<scenario::Model> everywhere = apply(experiment.settings);
   // A producer that notices new partitions later leaves their readers less to wait for.
   const bool of_readers =
@@ -206,7 +205,8 @@ Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impa
                     const Impact& after) {
   const Impact::Wait& wait = *claim.wait;
   const auto has_no_keys = [&wait](const scenario::Client& one) {
-    return one.kind == scenario::ClientKind::kProducer && one.topic == wait.topic && !one.keys;
+    return one.kind == scenario::ClientKind::kProducer && one.topic == wait.topic &&
+           !one.has_keys();
   };
   Duration out;
   if (claim.list->shown != nullptr || std::ranges::none_of(model.clients, has_no_keys)) return out;
@@ -389,9 +389,11 @@ std::string tried_text(const std::string& setting, const std::string& value) {
   return setting + (value == std::to_string(INT64_MAX) ? " turned off" : "=" + value);
 }
 
-std::string bound_text(const std::vector<std::string>& settings) {
+std::string bound_text(const std::string& setting, const std::vector<std::string>& settings) {
   constexpr std::string_view kScope = "broker:";
-  if (settings.size() < 2 || !settings.back().starts_with(kScope)) return {};
+  if (settings.empty() || !settings.back().starts_with(kScope) ||
+      settings.back().starts_with(fmt::format("{}{}=", kScope, setting)))
+    return {};
   return fmt::format("    needs {} on the brokers\n", settings.back().substr(kScope.size()));
 }
 

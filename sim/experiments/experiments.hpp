@@ -20,7 +20,8 @@ namespace logarium::run {
 // "linger.ms=5", for people.
 [[nodiscard]] std::string tried_text(const std::string& setting, const std::string& value);
 // A line about the brokers' lower bound, if Experiment::settings had to lower it too.
-[[nodiscard]] std::string bound_text(const std::vector<std::string>& settings);
+[[nodiscard]] std::string bound_text(const std::string& setting,
+                                     const std::vector<std::string>& settings);
 // What the advised value costs in durability; empty if nothing.
 [[nodiscard]] std::string_view risk_of(std::string_view setting);
 

@@ -5,26 +5,53 @@
 #include <algorithm>
 #include <memory>
 
+#include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/config.hpp"
 
 namespace logarium::run {
 
-scenario::Model with_changed_faults(scenario::Model model, const checkers::SettingChange& setting) {
+bool goes_further(std::int64_t own, const checkers::SettingChange& setting) {
+  const auto from = whole_number(setting.from), to = whole_number(setting.to);
+  if (!from || !to) return false;
+  if (own < 0) own = INT64_MAX;  // no limit on retention
+  return *to < *from ? own < *to : own > *to;
+}
+
+std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
+                           const std::string& name) {
+  const scenario::ConfigMap& brokers = resolved.cluster.config;
+  const std::int64_t value =
+      scenario::config_number(brokers, scenario::find_topic_config(name)->server_name,
+                              scenario::config_number(brokers, scenario::ConfigKind::kTopic, name));
+  const auto own = std::ranges::find(resolved.topics, topic, &scenario::Topic::name);
+  return own == resolved.topics.end() ? value : scenario::config_number(own->config, name, value);
+}
+
+bool change_faults(scenario::Model& model, const scenario::Model& resolved,
+                   const checkers::SettingChange& setting) {
+  const ConfigEntry* of_topics = scenario::find_topic_config(setting.name);
+  bool sets_blamed = false;
   for (scenario::Fault& fault : model.faults) {
     auto* change = fault.action.as<scenario::faults::ConfigChange>();
     if (change == nullptr) continue;
     const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
-                          std::erase(change->deleted, setting.name) > 0;
-    if (!inherits && !change->config.contains(setting.name)) continue;
+                          change->deletes(setting.name) &&
+                          !goes_further(initial_value(resolved, "", setting.name), setting);
+    if (inherits) std::erase(change->deleted, setting.name);
+    const bool of_brokers = change->kind() == scenario::ConfigKind::kServer && of_topics != nullptr;
+    const std::string& name = of_brokers ? of_topics->server_name : setting.name;
+    if (!inherits && !change->config.contains(name)) continue;
     fault.optional = true;  // the new value may leave it nothing to change
-    scenario::ConfigValue& value = change->config[setting.name];
+    scenario::ConfigValue& value = change->config[name];
     if (!value.text.empty() && value.text != setting.from) continue;
+    sets_blamed = sets_blamed || !inherits;
     value = {};
     value.text = setting.to;
   }
-  return model;
+  return sets_blamed;
 }
 
 std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,

@@ -13,9 +13,15 @@ namespace logarium::run {
 // Steps a run to its end. False: it was stopped before.
 using Finisher = std::function<bool(Run&)>;
 
-// A fault that changes the config would bring the blamed value back, so it gets the new one.
-[[nodiscard]] scenario::Model with_changed_faults(scenario::Model model,
-                                                  const checkers::SettingChange& setting);
+// Whether a topic's value is beyond the new one already. Only numbers can be.
+[[nodiscard]] bool goes_further(std::int64_t own, const checkers::SettingChange& setting);
+// The value that the topic starts with, or else the brokers' default. REQUIRES: a topic config.
+[[nodiscard]] std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
+                                         const std::string& name);
+// A fault that changes the config would bring the blamed value back, so it gets the new one. True
+// if a fault sets the blamed value itself.
+bool change_faults(scenario::Model& model, const scenario::Model& resolved,
+                   const checkers::SettingChange& setting);
 // With the seed of `before`. Empty when it was stopped.
 [[nodiscard]] std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
                                                const RunOptions& options, const Finisher& finish);

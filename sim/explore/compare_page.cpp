@@ -167,8 +167,9 @@ std::string what_clients_felt(const Comparison& comparison) {
       const std::uint64_t last = comparison.variants[i].unexpected.back().seed;
       const std::uint64_t runs =
           std::max(comparison.seeds.size(), last - comparison.seeds.first + 1);
-      tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}", seeds, runs,
-                       words_for(comparison, {i}), first->reason));
+      tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}{}", seeds,
+                       runs, words_for(comparison, {i}), first->reason,
+                       seeds == 1 ? "" : fmt::format(" (seed {})", first->seed)));
     }
   }
   for (const std::string& sentence : caveats(comparison)) tell(sentence);

@@ -19,8 +19,7 @@ using CompareJson = nlohmann::ordered_json;
 // Of these fewer are worse.
 bool wanted(std::string_view count) {
   return count == "acked" || count == "acked read back" || count == "consumed" ||
-         count == "sent with acks=0" || count == "committed transactions" ||
-         count == "committed transfers";
+         count == "committed transactions" || count == "committed transfers";
 }
 
 std::string entry(const Comparison& comparison, const VariantResult& one, std::string_view count) {

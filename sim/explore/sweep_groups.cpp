@@ -14,6 +14,7 @@ void gather(const std::vector<SeedResult>& results, std::vector<SweepGroup>& out
   for (const SeedResult& one : results) {
     SweepGroup& group = groups[one.signature];
     const bool cheaper = group.seeds.empty() || one.events < group.events;
+    group.differ = group.differ || (!group.seeds.empty() && one.reason != group.reason);
     group.seeds.push_back(one.seed);
     group.lost += one.lost();
     if (one.lost() > 0) ++group.losing_seeds;

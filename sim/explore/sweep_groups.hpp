@@ -18,6 +18,7 @@ struct SweepGroup {
   // The seed whose run has the fewest events, and why that is not as it should be.
   std::uint64_t cheapest = 0, events = 0;
   std::string reason, loss_behind;
+  bool differ = false;    // its seeds have other reasons too, such as other figures
   std::int64_t lost = 0;  // acknowledged records, of all its seeds together
   std::uint64_t losing_seeds = 0;
 };

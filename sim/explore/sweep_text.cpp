@@ -84,8 +84,9 @@ std::string group_text(const SweepGroup& group, const std::string& path,
                        const SweepResult& result) {
   const MadeSmall* small = small_of(result, group);
   const std::size_t count = group.seeds.size();
-  std::string out = fmt::format("\n{} {} {}: {}\n", count, count == 1 ? "seed" : "seeds",
-                                group.failed ? "failed" : "inconclusive", group.reason);
+  const std::string example = group.differ ? fmt::format(" (seed {})", group.cheapest) : "";
+  std::string out = fmt::format("\n{} {} {}: {}{}\n", count, count == 1 ? "seed" : "seeds",
+                                group.failed ? "failed" : "inconclusive", group.reason, example);
   out += lost_of(group);
   if (!group.loss_behind.empty()) out += fmt::format("  before that, {}\n", group.loss_behind);
   if (count > 1) {

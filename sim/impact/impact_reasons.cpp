@@ -125,7 +125,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   Duration of_producer;  // the part that a transaction's producer waits, which an abort cuts short
   Duration restarted;    // the part that restarted replicas take, which a lower min ISR also saves
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
-    const bool of_request = phase->cause.advice.setting == "request.timeout.ms";
+    const bool of_request = phase->cause.advice.setting == "request.timeout.ms" ||
+                            phase->cause.advice.within_request_timeout;
     auto known = std::find_if(out.begin(), out.end(),
                               [&](const auto& one) { return same_cause(one.cause, phase->cause); });
     if (known == out.end()) {

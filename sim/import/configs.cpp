@@ -38,12 +38,13 @@ bool is_about_security(std::string_view name) {
                                                      kWords.end()) != words.end();
 }
 
-// A line of a key or a password that has slipped out of its value is read as a name, too.
+// A line of a key or a password that has slipped out of its value is read as a name, too. The end
+// of a wrapped JAAS config has its closing quote or semicolon.
 bool looks_like_config(std::string_view name, const std::string& value) {
   constexpr std::size_t kLengthMax = 120;
   const bool of_librdkafka = name == "partitioner" || name == "debug" || name == "log_level";
-  return !value.empty() && name.size() <= kLengthMax &&
-         (of_librdkafka || name.find('.') != std::string_view::npos) &&
+  return !value.empty() && value.find_first_of("\"';") == std::string::npos &&
+         name.size() <= kLengthMax && (of_librdkafka || name.find('.') != std::string_view::npos) &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string::npos;
 }
 

@@ -34,9 +34,11 @@ struct TopicFacts {
   std::int32_t replication_factor = 0;    // 0: no source has described the topic as a whole
   std::map<std::int32_t, Replicas> replicas;
   std::set<std::int32_t> reassigned;  // partitions
+  bool moving = false;                // a source shows replicas that a reassignment is adding
   Properties config;
   std::optional<std::int64_t> records_per_hour;
   std::optional<std::int64_t> record_bytes;
+  std::vector<double> partition_shares;  // of the records; empty: about equal, or not known
 };
 
 struct GroupFacts {
@@ -77,6 +79,7 @@ inline constexpr const char* kUnresolved =
     "configs with a placeholder that has no value in the file";
 inline constexpr const char* kQuotas =
     "client quotas, which a \"set quota\" fault at 0s adds, also for a drill";
+inline constexpr const char* kReassigned = "reassignments in progress have completed";
 inline constexpr const char* kRecovered = "offline or under-replicated partitions have recovered";
 
 struct Facts {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/scenario/sample.hpp"
 
@@ -48,6 +49,11 @@ std::int64_t sample_factor(const MeasuredLoad& load, std::int64_t rate_max, std:
   return chosen;
 }
 
+std::int64_t rounded_rate(std::int64_t rate) {
+  const std::int64_t step = rate >= 10 * kPerSecond ? kPerSecond : 60;
+  return std::max(step, (rate + step / 2) / step * step);
+}
+
 std::int64_t rate_of(const std::string& name, const TopicFacts& topic, double share,
                      std::int64_t factor, Notes& notes) {
   const std::int64_t assumed = kAssumedPerPartition * topic.partitions;
@@ -69,8 +75,27 @@ std::int64_t rate_of(const std::string& name, const TopicFacts& topic, double sh
                     share * 100),
         name);
   }
-  const std::int64_t step = rate >= 10 * kPerSecond ? kPerSecond : 60;
-  return std::max(step, (rate + step / 2) / step * step);
+  return rounded_rate(rate);
+}
+
+// Cold partitions get more than their share, so that their outages show as with even keys.
+void spread_unevenly(const TopicFacts& topic, std::int64_t factor, scenario::Client& client,
+                     Notes& notes) {
+  constexpr double kLeastWeight = 10;
+  const auto rate = static_cast<double>(client.rate.value());
+  const double least = std::min(rate / topic.partitions, static_cast<double>(kPerSecond * factor));
+  double total = 0;
+  for (const double share : topic.partition_shares) {
+    const double own = std::max(share * rate, least);
+    client.partition_weights.push_back(std::llround(kLeastWeight * own / least));
+    total += own;
+  }
+  client.keys.reset();
+  client.rate = scenario::Number::constant(rounded_rate(std::llround(total)));
+  notes.add(Notes::Kind::kMapped,
+            "keys follow the uneven rates of the partitions, each raised to 1 simulated record per "
+            "second or to their average, in",
+            client.topic);
 }
 
 }  // namespace
@@ -92,6 +117,8 @@ void set_rates(Facts& facts, std::int64_t rate_max, scenario::Model& model) {
     const TopicFacts& topic = facts.topics.at(client.topic);
     const std::int64_t rate = rate_of(client.topic, topic, share, model.sample, facts.notes);
     client.rate = scenario::Number::constant(rate);
+    if (std::ssize(topic.partition_shares) == topic.partitions)
+      spread_unevenly(topic, model.sample, client, facts.notes);
     if (model.sample > 1 && rate < kSparsePerPartition * topic.partitions * model.sample) {
       facts.notes.add(Notes::Kind::kMapped,
                       "a partition gets fewer than one simulated record in 5 s, so short outages "

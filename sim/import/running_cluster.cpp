@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 #include <thread>
 #include <utility>
 
@@ -34,6 +35,35 @@ struct Step {
   live::LogLines log;
   admin::Client admin;
 };
+
+// By partition: the records that were added during the observation, and those that are stored.
+struct Traffic {
+  std::vector<double> added, stored;
+};
+
+double sum_of(const std::vector<double>& all) {
+  return std::accumulate(all.begin(), all.end(), 0.0);
+}
+
+// Empty unless one partition gets twice as many records as the others do on average. Records
+// without a key stay with one partition for a whole batch, so that takes many batches to tell.
+std::vector<double> uneven_shares(const Traffic& traffic, double record_bytes) {
+  constexpr double kRecordsMin = 50, kBytesMin = kRecordsMin * 16'384;
+  const std::vector<double>& added = traffic.added;
+  const auto hot = static_cast<std::size_t>(std::ranges::max_element(added) - added.begin());
+  const auto stands_out = [hot](const std::vector<double>& records) {
+    const auto others = static_cast<double>(records.size() - 1);
+    return others > 0 && records[hot] >= kRecordsMin &&
+           records[hot] * others >= 2 * (sum_of(records) - records[hot]);
+  };
+  const auto is_certain = [&](const std::vector<double>& records) {
+    return stands_out(records) && records[hot] * record_bytes >= kBytesMin;
+  };
+  if (!stands_out(added) || !(is_certain(added) || is_certain(traffic.stored))) return {};
+  std::vector<double> out = added;
+  for (const double all = sum_of(added); double& one : out) one /= all;
+  return out;
+}
 
 class ClusterReader {
  public:
@@ -111,8 +141,10 @@ class ClusterReader {
         if (known == facts_.topics.end()) continue;
         const auto replicas = known->second.replicas.find(partition.partition_index);
         if (replicas == known->second.replicas.end()) continue;
-        if (!remove_replicas(replicas->second, partition.removing_replicas)) continue;
-        facts_.notes.add(Notes::Kind::kAssumed, "reassignments in progress have completed",
+        const bool adds = !partition.adding_replicas.empty();
+        if (!remove_replicas(replicas->second, partition.removing_replicas) && !adds) continue;
+        known->second.moving = known->second.moving || adds;
+        facts_.notes.add(Notes::Kind::kAssumed, kReassigned,
                          fmt::format("{}-{}", topic.name, partition.partition_index));
       }
     }
@@ -341,23 +373,29 @@ class ClusterReader {
     const ByPartition bytes = sizes();
     const ByPartition starts = offsets(admin::Client::kAtStart);
     for (auto& [name, topic] : facts_.topics) {
-      double added = 0, stored = 0, stored_bytes = 0;
-      std::int32_t measured = 0;
+      Traffic traffic;
+      double stored_bytes = 0;
       for (const auto& [index, replicas] : topic.replicas) {
         const PartitionName key{name, index};
         if (!before.contains(key) || !ends.contains(key)) continue;
-        ++measured;
-        added += static_cast<double>(std::max<std::int64_t>(0, ends.at(key) - before.at(key)));
-        if (!starts.contains(key) || !bytes.contains(key)) continue;
-        stored += static_cast<double>(std::max<std::int64_t>(0, ends.at(key) - starts.at(key)));
-        stored_bytes += static_cast<double>(bytes.at(key));
+        const auto since = [end = ends.at(key)](std::int64_t offset) {
+          return static_cast<double>(std::max<std::int64_t>(0, end - offset));
+        };
+        const bool sized = starts.contains(key) && bytes.contains(key);
+        traffic.added.push_back(since(before.at(key)));
+        traffic.stored.push_back(sized ? since(starts.at(key)) : 0);
+        if (sized) stored_bytes += static_cast<double>(bytes.at(key));
       }
-      if (measured < topic.partitions) unread("offsets of partitions", "no leader responded", name);
+      const bool whole = std::ssize(traffic.added) == topic.partitions;
+      if (!whole) unread("offsets of partitions", "no leader responded", name);
+      if (traffic.added.empty()) continue;
       constexpr double kMost = 1e12;
-      if (measured > 0)
-        topic.records_per_hour = static_cast<std::int64_t>(std::min(kMost, added / hours.count()));
-      if (stored > 0 && stored_bytes > 0)
-        topic.record_bytes = static_cast<std::int64_t>(std::min(kMost, stored_bytes / stored));
+      topic.records_per_hour =
+          static_cast<std::int64_t>(std::min(kMost, sum_of(traffic.added) / hours.count()));
+      const double stored = sum_of(traffic.stored);
+      if (stored == 0 || stored_bytes == 0) continue;
+      topic.record_bytes = static_cast<std::int64_t>(std::min(kMost, stored_bytes / stored));
+      if (whole) topic.partition_shares = uneven_shares(traffic, stored_bytes / stored);
     }
   }
 

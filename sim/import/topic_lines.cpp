@@ -240,10 +240,16 @@ std::string TopicLines::add_partition() {
     if (remove_replicas(replicas, ids_in(value(label))))
       facts_.notes.add(Notes::Kind::kAssumed, note, name);
   };
-  remove(Label::kRemoving, "reassignments in progress have completed");
+  remove(Label::kRemoving, kReassigned);
   remove(Label::kObservers, "observers never become replicas");
+  const Replicas adding = ids_in(value(Label::kAdding));
+  if (!adding.empty() && adding.front() >= 0) {
+    facts_.notes.add(Notes::Kind::kAssumed, kReassigned, name);
+    facts_.topics[topic].moving = true;
+  }
   const bool led = !has(Label::kLeader) || to_index(value(Label::kLeader));
-  if (!led || (has(Label::kIsr) && ids_in(value(Label::kIsr)).size() < replicas.size())) {
+  if (!led ||
+      (has(Label::kIsr) && ids_in(value(Label::kIsr)).size() + adding.size() < replicas.size())) {
     facts_.notes.add(Notes::Kind::kAssumed, kRecovered, name);
   }
   if (has(Label::kIsr)) {

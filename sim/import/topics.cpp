@@ -65,7 +65,7 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
     most = std::max(most, replicas.size());
   }
   topic.replication_factor = static_cast<std::int32_t>(least);
-  if (least == most) return;
+  if (least == most || topic.moving) return;
   notes.add(Notes::Kind::kAssumed,
             "no reassignment is in progress where partitions differ in their number of replicas",
             fmt::format("{} has {} to {}", name, least, most));

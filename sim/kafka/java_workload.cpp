@@ -101,8 +101,9 @@ void add_impossible(const Client& client, std::vector<std::string>& out) {
   add_if(client.kind != scenario::ClientKind::kProducer &&
              client.kind != scenario::ClientKind::kConsumer,
          "only producers and consumers exist in Java");
-  add_if(client.keys && client.keys->shape == scenario::Number::Shape::kZipf,
-         "keys must be uniform");
+  add_if(
+      client.has_keys() && (!client.keys || client.keys->shape == scenario::Number::Shape::kZipf),
+      "keys must be uniform");
   add_if(client.tombstones.greatest() > 0, "it writes no tombstones");
   add_if(!work.per_record.is_constant() || !work.per_poll.is_constant() ||
              work.more_per_minute.greatest() > 0,

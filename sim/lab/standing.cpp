@@ -86,6 +86,24 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
   }
 }
 
+std::string_view why_commit_failed(protocol::ErrorCode error) {
+  switch (error) {
+    case protocol::ErrorCode::kFencedInstanceId:
+      return "another member had joined with the same group.instance.id";
+    case protocol::ErrorCode::kIllegalGeneration:
+      return "the member had not learned of the group's new generation yet";
+    case protocol::ErrorCode::kUnknownMemberId:
+      return "it had rebalanced without the member, for example after max.poll.interval.ms or "
+             "session.timeout.ms";
+    case protocol::ErrorCode::kOffsetMetadataTooLarge:
+      return "the metadata exceeds offset.metadata.max.bytes";
+    case protocol::ErrorCode::kInvalidCommitOffsetSize:
+      return "the offsets exceed the max.message.bytes of __consumer_offsets";
+    default:
+      return "no ACL allows it";
+  }
+}
+
 }  // namespace
 
 std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group) {
@@ -188,15 +206,9 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   add_groups(lab.run(), evidence.topics, evidence.remarks);
   add_open_transactions(lab.run(), evidence.topics, evidence.remarks);
   for (const auto& [key, commits] : lab.feed().reads().refused_commits()) {
-    // A member that has been removed gets UNKNOWN_MEMBER_ID.
-    const std::string_view why =
-        was_injected(lab.run(), key.second) ? "a fault has injected that error"
-        : key.second == protocol::ErrorCode::kFencedInstanceId
-            ? "another member had joined with the same group.instance.id"
-        : key.second == protocol::ErrorCode::kIllegalGeneration
-            ? "the member had not learned of the group's new generation yet"
-            : "it had rebalanced without the member, for example after max.poll.interval.ms or "
-              "session.timeout.ms";
+    const std::string_view why = was_injected(lab.run(), key.second)
+                                     ? "a fault has injected that error"
+                                     : why_commit_failed(key.second);
     evidence.remarks.push_back(fmt::format("group {} rejected {} offset commit{} with {}: {}",
                                            printable(key.first), commits, commits == 1 ? "" : "s",
                                            protocol::name_of(key.second), why));

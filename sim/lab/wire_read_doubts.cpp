@@ -134,7 +134,7 @@ void ReadDoubts::add_hang(const Member& member, const Polling& polling,
   }
   const std::string& group = run_.history().readers()[reader].group;
   for (const auto& [of, time] : times) {
-    evidence.unseen_reads.push_back({client.value(), group, of.second, as_member[of]});
+    evidence.unseen_reads.push_back({client.value(), group, of.second, as_member[of], true});
     evidence.memberless_reads.push_back({client.value(), group, of.second, time - as_member[of]});
     evidence.remarks.push_back(printable(fmt::format(
         "{} left group {} and stayed connected, and records of {} waited for up to {} s; it may "

@@ -71,7 +71,7 @@ class WireReads {
   }
   // By client: the groups whose coordinator it has looked for.
   [[nodiscard]] const auto& sought_groups() const { return sought_groups_; }
-  // Commits from members that their group had removed or left behind, by group and error.
+  // Commits with an error that no retry mends, by group and error.
   using Refused = std::map<std::pair<std::string, protocol::ErrorCode>, std::int64_t>;
   [[nodiscard]] const Refused& refused_commits() const { return refused_; }
 

@@ -297,7 +297,9 @@ void WireReads::hear_commit(const Client& client, const Request& request,
     }
   }
   for (const ErrorCode error :
-       {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration, ErrorCode::kFencedInstanceId}) {
+       {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration, ErrorCode::kFencedInstanceId,
+        ErrorCode::kGroupAuthorizationFailed, ErrorCode::kTopicAuthorizationFailed,
+        ErrorCode::kOffsetMetadataTooLarge, ErrorCode::kInvalidCommitOffsetSize}) {
     if (errors.contains(error)) ++refused_[{request.group_id, error}];
   }
   for (Commit& commit : commits_in(client, request)) {

@@ -256,7 +256,7 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
   if (cause.why == Why::kUnknown) return std::nullopt;
   if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
   // The end of its session may come first.
-  if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
+  if (cause.advice.setting == "request.timeout.ms") cause.advice = {.within_request_timeout = true};
   if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
   return cause;
 }

@@ -176,7 +176,8 @@ struct Advice {
   std::string_view bound = {};    // a broker setting that must be lowered along with it
   std::string_view partner = {};  // a broker setting that must be raised along with it
   std::int64_t partner_value = 0;
-  std::int64_t bound_divisor = 1;  // the bound must be at most the value divided by this
+  std::int64_t bound_divisor = 1;       // the bound must be at most the value divided by this
+  bool within_request_timeout = false;  // that setting limits the cause, although it is not named
 
   bool operator==(const Advice&) const = default;
 };

@@ -92,7 +92,8 @@ ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver
     client.transfers = model.kind == scenario::ClientKind::kTransfers;
     if (model.kind != scenario::ClientKind::kConsumer) {
       client.writer = history_.add_writer(node.value(), model.topic);
-      if (!model.keys && !client.transfers && !client.mirrors) client.keys_from = model.topics;
+      if (!model.has_keys() && !client.transfers && !client.mirrors)
+        client.keys_from = model.topics;
       if (const ProducerConfig* config = producer_config(world, node);
           client.mirrors || (config != nullptr && config->partitioner_ignore_keys))
         keys_.watch(model.topic);

@@ -318,7 +318,7 @@ std::string experiments_text(const Outcome& outcome) {
                                                       : "NO EFFECT: ",
                                          printable(one.subject), wait_length(one.after),
                                          one.of_longest ? " at a time" : "", brief(one.before)));
-    out += bound_text(one.settings);
+    out += bound_text(one.setting, one.settings);
     if (one.effect && one.setting.ends_with(".replication.factor"))
       out +=
           "    applies only when Kafka creates the topic; an existing one needs a reassignment\n";

@@ -77,8 +77,11 @@ workload::ProducerLoad producer_load(const Model& model, const Client& client,
     const bool zipf = client.keys->shape == Number::Shape::kZipf;
     load.keys = zipf ? workload::ProducerLoad::Keys::kZipf : workload::ProducerLoad::Keys::kUniform;
     load.key_count = static_cast<std::uint32_t>(client.keys->high + (zipf ? 0 : 1));
-    load.tombstones_ppm = static_cast<std::uint32_t>(client.tombstones.value());
+  } else if (!client.partition_weights.empty()) {
+    load.keys = workload::ProducerLoad::Keys::kWeighted;
+    load.weighted = std::make_shared<workload::WeightedKeys>(client.partition_weights);
   }
+  load.tombstones_ppm = static_cast<std::uint32_t>(client.tombstones.value());
   if (client.records.value() > 0) {
     load.records_max = static_cast<std::uint64_t>(client.records.value() / model.sample);
   }

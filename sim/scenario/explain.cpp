@@ -207,6 +207,7 @@ std::string client_text(const Client& client) {
     if (client.random_bytes)
       load += fmt::format(" ({} random)", in_words(*client.random_bytes, Unit::kShare));
     if (client.keys) load += ", keys " + in_words(*client.keys, Unit::kCount);
+    if (!client.partition_weights.empty()) load += ", keys by partition weights";
     if (const auto duration = transaction_duration_of(client))
       load += ", in transactions of " + in_words(*duration, Unit::kDuration);
     if (client.aborts != Client{}.aborts)

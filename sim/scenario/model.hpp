@@ -183,9 +183,10 @@ struct Client {
   Number value_size = Number::constant(100);
   std::optional<Number> random_bytes;  // share of each value; empty: none
   SpacingKind spacing = SpacingKind::kConstant;
-  std::optional<Number> keys;                  // key number, drawn per record; empty: no keys
-  Number tombstones = Number::constant(0);     // share of records that delete their key
-  std::optional<Number> transaction_duration;  // see transaction_duration_of()
+  std::optional<Number> keys;                   // key number, drawn per record; empty: no keys
+  std::vector<std::int64_t> partition_weights;  // in place of `keys`
+  Number tombstones = Number::constant(0);      // share of records that delete their key
+  std::optional<Number> transaction_duration;   // see transaction_duration_of()
   // consumer
   std::vector<std::string> assign;  // "orders-0", or "orders" for all its partitions
   ReadFrom from = ReadFrom::kEarliest;
@@ -207,6 +208,7 @@ struct Client {
   // all that use transactions
   Number aborts = Number::constant(0);            // share of transactions
   Number restart_after = Number::of(seconds(1));  // being fenced
+  [[nodiscard]] bool has_keys() const { return keys || !partition_weights.empty(); }
   void fields_of(int which, Visitor& v);
   void fields(Visitor& v);
 };

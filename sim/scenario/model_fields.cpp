@@ -302,6 +302,9 @@ void Client::fields_of(int which, Visitor& v) {
     v.number(
         {"keys", "A record's key: {\"zipf\": n}, or {\"uniform\": [0, n]}; by default no key."},
         keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});
+    v.integers({"partition weights",
+                "In place of `keys`: each partition's share of the records, such as [8, 1, 1]."},
+               partition_weights);
     v.number({"tombstones", "Share of records that are tombstones (null value)."}, tombstones,
              {Unit::kShare, 0, 1'000'000});
     v.number({"transaction duration",

@@ -114,7 +114,7 @@ struct Batching {
 
 Batching batching_of(const Client& producer, std::int64_t partitions, std::int64_t batch_size) {
   constexpr std::int64_t kFraming = 12;
-  const std::int64_t spread = producer.count.value() * (producer.keys ? partitions : 1);
+  const std::int64_t spread = producer.count.value() * (producer.has_keys() ? partitions : 1);
   return {static_cast<double>(producer.rate.value()) / 3600 / static_cast<double>(spread),
           static_cast<double>(
               std::max<std::int64_t>(batch_size / (producer.value_size.value() + kFraming), 1))};
@@ -206,7 +206,12 @@ bool bound_by_commits(const Model& model) {
 bool bound_by_fetches(const Model& model) {
   const auto round_trip = static_cast<double>(2 * greatest_latency(model));
   for (const auto& [topic, partitions] : partitions_by_topic(model)) {
-    const double per_ns = bytes_per_second(model, topic) / static_cast<double>(partitions) / 1e9;
+    double skew = 1;
+    for (const Client& client : model.clients) {
+      if (client.topic == topic) skew = std::max(skew, skew_of(client, partitions));
+    }
+    const double per_ns =
+        skew * bytes_per_second(model, topic) / static_cast<double>(partitions) / 1e9;
     const auto fills = [per_ns](const ConfigMap& config, ConfigKind kind, const char* name,
                                 double ns) {
       return 3 * per_ns * ns > static_cast<double>(values_of(config, kind, name).at(0));
@@ -222,7 +227,7 @@ bool bound_by_fetches(const Model& model) {
       const double cycle = round_trip + static_cast<double>(client.processing.per_poll.greatest());
       if (fills(client.config, ConfigKind::kConsumer, "max.partition.fetch.bytes", cycle) ||
           fills(client.config, ConfigKind::kConsumer, "fetch.max.bytes",
-                cycle * static_cast<double>(partitions)))
+                cycle * static_cast<double>(partitions) / skew))
         return true;
     }
   }
@@ -356,10 +361,7 @@ double round_trip_load(const Model& model) {
         static_cast<double>(
             client.count.value() *
             (values_of(client.config, ConfigKind::kProducer, "max.request.size").at(0) + 1));
-    const std::int64_t width = partitions.at(client.topic);
-    const double skew =
-        client.keys ? std::ranges::max(partition_shares(client, width)) * static_cast<double>(width)
-                    : 1;
+    const double skew = skew_of(client, partitions.at(client.topic));
     requests = std::max({requests, skew * batching.per_second / batching.capacity, full_requests});
   }
   return requests * 4 * static_cast<double>(greatest_latency(model)) / 1e9;
@@ -546,7 +548,7 @@ world::DiskOptions::WriteWeight write_weight(const Model& model) {
     // A request has a batch for each partition with records.
     const auto requests = static_cast<double>(client.count.value() *
                                               value_of("max.in.flight.requests.per.connection"));
-    queued += requests * share * (client.keys ? partitions : 1);
+    queued += requests * share * (client.has_keys() ? partitions : 1);
   }
   if (sampled == 0) return {};
   const auto weight = [sampled](double batches) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <numeric>
 #include <vector>
 
 #include "engine/base/time_text.hpp"
@@ -26,7 +27,8 @@ double lowest_rate(const std::vector<const Client*>& producers, std::int64_t par
   std::vector<double> shares;
   const Client* hashed = nullptr;
   for (const Client* producer : producers) {
-    if (hashed == nullptr || hashed->keys != producer->keys)
+    if (hashed == nullptr || hashed->keys != producer->keys ||
+        hashed->partition_weights != producer->partition_weights)
       shares = partition_shares(*producer, partitions);
     hashed = producer;
     for (std::size_t i = 0; i < rates.size(); ++i) {
@@ -43,10 +45,8 @@ double lowest_rate(const std::vector<const Client*>& producers, std::int64_t par
   return lowest;
 }
 
-}  // namespace
-
 // The most frequent keys are hashed, and the others spread evenly.
-std::vector<double> partition_shares(const Client& producer, std::int64_t partitions) {
+std::vector<double> shares_of_keys(const Client& producer, std::int64_t partitions) {
   constexpr std::int64_t kKeysPerPartition = 32;
   const bool zipf = producer.keys && producer.keys->shape == Number::Shape::kZipf;
   const std::int64_t keys = producer.keys ? producer.keys->high + (zipf ? 0 : 1) : 0;
@@ -68,6 +68,24 @@ std::vector<double> partition_shares(const Client& producer, std::int64_t partit
   }
   for (double& share : shares) share /= total;
   return shares;
+}
+
+}  // namespace
+
+std::vector<double> partition_shares(const Client& producer, std::int64_t partitions) {
+  if (producer.partition_weights.empty()) return shares_of_keys(producer, partitions);
+  // In a topic with another number of partitions the keys are hashed anew.
+  const workload::WeightedKeys keys(producer.partition_weights);
+  const std::vector<std::int64_t> weights = keys.weights_in(static_cast<std::int32_t>(partitions));
+  std::vector<double> shares(weights.begin(), weights.end());
+  const double total = std::accumulate(shares.begin(), shares.end(), 0.0);
+  for (double& share : shares) share /= total;
+  return shares;
+}
+
+double skew_of(const Client& producer, std::int64_t partitions) {
+  if (!producer.has_keys()) return 1;
+  return std::ranges::max(partition_shares(producer, partitions)) * static_cast<double>(partitions);
 }
 
 Resolution resolution_of(const Model& model, const std::string& topic,

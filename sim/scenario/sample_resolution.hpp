@@ -12,6 +12,8 @@ namespace logarium::scenario {
 
 // The share of a producer's records that each partition gets.
 [[nodiscard]] std::vector<double> partition_shares(const Client& producer, std::int64_t partitions);
+// The greatest of those shares, relative to their average.
+[[nodiscard]] double skew_of(const Client& producer, std::int64_t partitions);
 
 // The mean time between two simulated records of the partition that gets the fewest.
 struct Resolution {

@@ -1,18 +1,21 @@
 #include "sim/scenario/scenario_file.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "engine/base/text_encoding.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/config/value_text.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/client_properties.hpp"
 #include "sim/scenario/library.hpp"
@@ -47,6 +50,29 @@ ReadResult not_unicode(const std::string& file, std::string_view text) {
   out.problems.front().line = static_cast<int>(std::count(good.begin(), good.end(), '\n')) + 1;
   out.problems.front().column = static_cast<int>(good.size() - line) + 1;
   return out;
+}
+
+// It also adds a broken link and a folder that cannot be read, so that reading them fails.
+void add_files(const std::filesystem::path& folder, std::set<std::filesystem::path>& visited,
+               std::vector<std::string>& paths) {
+  namespace fs = std::filesystem;
+  std::error_code failure, ignored;
+  if (!visited.insert(fs::weakly_canonical(folder, ignored)).second) return;
+  std::set<fs::path> entries;
+  for (fs::directory_iterator at(folder, failure), end; !failure && at != end;
+       at.increment(failure))
+    entries.insert(at->path());
+  if (failure) paths.push_back(folder.generic_string());
+  for (const fs::path& path : entries) {
+    const std::string name = lower_case(path.filename().string());
+    // macOS keeps metadata in "._NAME", and Kubernetes a second path to each file in "..data".
+    if (name.starts_with("._") || name.starts_with("..") || name == "schema.json") continue;
+    if (fs::is_directory(path, ignored)) {
+      add_files(path, visited, paths);
+    } else if (name.ends_with(".json") || name.ends_with(".jsonc") || name.ends_with(".json5")) {
+      paths.push_back(path.generic_string());
+    }
+  }
 }
 
 }  // namespace
@@ -94,6 +120,8 @@ ReadResult read_file(const std::string& path, Naming naming) {
   const std::filesystem::path file(path);
   if (!std::filesystem::exists(file, failure))
     return failed(path, "there is no such file" + near_in_library(path));
+  if (std::filesystem::is_directory(file, failure) && ::access(path.c_str(), R_OK | X_OK) != 0)
+    return failed(path, "this folder cannot be read");
   if (!std::filesystem::is_regular_file(file, failure))
     return failed(path, "this is not a regular file");
   if (std::filesystem::file_size(file, failure) > kFileBytesMax) {
@@ -124,15 +152,9 @@ std::string file_as_utf8(const std::string& path) {
 
 std::vector<ListEntry> list(const std::string& directory) {
   std::vector<std::string> paths;
-  std::error_code failure;
-  std::filesystem::recursive_directory_iterator at(directory, failure);
-  const std::filesystem::recursive_directory_iterator end;
-  while (!failure && at != end) {
-    const std::filesystem::path& path = at->path();
-    const bool fits = path.extension() == ".json" && path.filename() != "schema.json";
-    if (fits && at->is_regular_file(failure)) paths.push_back(path.generic_string());
-    at.increment(failure);
-  }
+  std::set<std::filesystem::path> visited;
+  std::error_code ignored;
+  if (std::filesystem::is_directory(directory, ignored)) add_files(directory, visited, paths);
   std::sort(paths.begin(), paths.end());
   std::vector<ListEntry> out;
   for (const std::string& path : paths) {

@@ -56,7 +56,8 @@ struct ListEntry {
   std::vector<Problem> problems;  // when it does not read
   bool has_sites = false;
 };
-// All scenario files (*.json except schema.json) below a directory, in order of path.
+// All scenario files (.json, .jsonc and .json5, except schema.json) below a directory, in order of
+// path. Links are followed.
 [[nodiscard]] std::vector<ListEntry> list(const std::string& directory);
 
 }  // namespace logarium::scenario

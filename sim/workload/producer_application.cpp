@@ -22,8 +22,6 @@ Duration time_for(const ProducerLoad& load, std::int64_t records) {
 
 }  // namespace
 
-Bytes key_of(std::uint64_t number) { return Bytes::copy_of("key-" + std::to_string(number)); }
-
 ProducerApplication::ProducerApplication(const ProducerLoad& load, Random random)
     : load_(load), random_(random) {
   ENSURE(load_.rate > 0 && load_.per.ns > 0);
@@ -89,6 +87,9 @@ std::optional<Bytes> ProducerApplication::draw_key() {
       break;
     case ProducerLoad::Keys::kZipf:
       number = zipf_->draw(random_);
+      break;
+    case ProducerLoad::Keys::kWeighted:
+      number = load_.weighted->draw(random_);
       break;
   }
   return key_of(number);

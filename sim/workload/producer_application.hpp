@@ -3,12 +3,14 @@
 // became of each. Several of them share one rate: each knows its turn.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "engine/client/command.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/history.hpp"
+#include "sim/workload/weighted_keys.hpp"
 
 namespace logarium::workload {
 
@@ -24,14 +26,13 @@ struct ProducerLoad {
   enum class Spacing : std::uint8_t { kConstant, kPoisson } spacing = Spacing::kConstant;
   std::int32_t record_bytes = 100;  // of the value, at least 8
   std::size_t random_bytes = 0;     // those of them that do not compress
-  enum class Keys : std::uint8_t { kNone, kUniform, kZipf } keys = Keys::kNone;
+  enum class Keys : std::uint8_t { kNone, kUniform, kZipf, kWeighted } keys = Keys::kNone;
   std::uint32_t key_count = 1000;
+  std::shared_ptr<const WeightedKeys> weighted;  // with kWeighted
   std::uint32_t tombstones_ppm = 0;   // share of records without a value, among those with a key
   std::int32_t records_per_call = 1;  // given at once, at the time of the last of them
   std::optional<std::uint64_t> records_max;  // stops after so many
 };
-
-[[nodiscard]] Bytes key_of(std::uint64_t number);
 
 class ProducerApplication final : public Application {
  public:

@@ -235,6 +235,33 @@ def a_cluster_on_zookeeper_keeps_its_mode():
     check('could not be read' not in notes, notes)
 
 
+def a_hot_partition_keeps_its_share():
+    with Lab('--topic', 'hot:3', '--topic', 'even:3') as lab:
+        stop = threading.Event()
+        batches = [('hot', 1), *(('even', partition) for partition in range(3))]
+
+        def feed():
+            writer = lab.client()
+            while not stop.wait(0.02):
+                for topic, partition in batches:
+                    writer.produce([('key', 'x' * 2000)] * 20, topic=topic, index=partition)
+
+        def with_weights():
+            scenario, notes, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '1s')
+            even, hot = clients(scenario, 'producer')
+            return 'partition weights' in hot and (even, hot['partition weights'], notes)
+
+        thread = threading.Thread(target=feed)
+        thread.start()
+        try:
+            even, weights, notes = eventually(with_weights, 'weights for the hot partition')
+        finally:
+            stop.set()
+            thread.join()
+    check(weights[0] == weights[2] == 10 and weights[1] >= 30, f'{weights}')
+    check('partition weights' not in even and 'average, in: hot ' in notes, notes)
+
+
 def client_quotas_are_listed_as_left_out():
     with Lab('--topic', 'orders') as lab:
 
@@ -288,6 +315,7 @@ if __name__ == '__main__':
                 a_cluster_is_imported_and_drilled,
                 a_secured_cluster_is_imported_without_its_secrets,
                 a_cluster_on_zookeeper_keeps_its_mode,
+                a_hot_partition_keeps_its_share,
                 client_quotas_are_listed_as_left_out,
                 dynamic_configs_override_a_file,
                 a_cluster_that_does_not_respond_gives_no_scenario,

@@ -85,6 +85,23 @@ def test_member_may_have_hung_while_its_client_prefetched():
         billing.close()
 
 
+def test_two_doubts_about_one_hang_do_not_add_up():
+    with Lab('--topic', 'orders') as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', session_timeout_ms=6000,
+                         max_poll_interval_ms=6000, enable_auto_commit=False)
+        read(billing, 3)
+        billing.commit(asynchronous=False)
+        began = time.monotonic()
+        place(lab, range(3))
+        time.sleep(9)
+        eventually(lambda: (one := billing.poll(0.05)) is not None and not one.error(), 'a record')
+        billing.commit(offsets=at(6), asynchronous=False)
+        for limit, verdict in (8, 'inconclusive'), (int(time.monotonic() - began) + 3, 'pass'):
+            same(lab.judge(expect={'at most': {'longest unread': f'{limit}s'}})['verdict'], verdict)
+        billing.close()
+
+
 @with_each({'crash': 'leader(orders-0)'}, {'crash': 'brokers', 'for': '4s'},
            {'error code': {'api': 'ListOffsets', 'error': 'NOT_LEADER_OR_FOLLOWER'}, 'for': '6s'})
 def test_consumer_that_starts_during_an_outage_may_wait(fault):

@@ -251,6 +251,16 @@ def test_commit_of_a_removed_member_is_noted():
         says(lab.judge()['remarks'], 'rejected 1 offset commit with UNKNOWN_MEMBER_ID')
 
 
+def test_commit_with_too_much_metadata_is_noted():
+    with Lab() as lab:
+        billing = lab.client('billing-1')
+        lab.client().produce(records(1))
+        offsets = [{'Name': 'orders',
+                    'Partitions': [{'CommittedOffset': 1, 'CommittedMetadata': 'x' * 5000}]}]
+        billing.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **billing.join())
+        says(lab.judge()['remarks'], 'OFFSET_METADATA_TOO_LARGE: the metadata exceeds')
+
+
 def test_consumer_without_a_coordinator_leaves_limits_on_reads_undecided():
     with Lab() as lab:
         place(lab, range(3))

@@ -705,12 +705,20 @@ class Import(unittest.TestCase):
         self.assertIsNone(producer)
         self.assertIn('not simulated: key.serializer, request.required.acks', self.notes)
 
+    def test_a_reassignment_that_only_adds_replicas_is_named(self):
+        self.imported('Topic: t Partition: 0 Leader: 1 Replicas: 1,2,3 Isr: 1 '
+                      'Adding Replicas: 2,3 Removing Replicas:\n'
+                      'Topic: t Partition: 1 Leader: 2 Replicas: 2 Isr: 2\n')
+        self.assertIn('reassignments in progress have completed: t-0', self.notes)
+        self.assertNotRegex(self.notes, 'no reassignment|under-replicated')
+
     def test_no_secret_is_copied_or_printed(self):
         secrets = (
             'sasl.jaas.config=a.PlainLoginModule required\n  username="u"\n  password="hush1";\n'
             'ssl.key.password=77001\nssl.keystore.key=-----BEGIN PRIVATE KEY-----\nMIhush2+a/b==\n'
             'hush3.word\nlistener.name.x.ssl.keystore.password=hush4\nvendor.api.key=hush5\n'
             'basic.auth.user.info=u:hush6\nclient.id=hush7\ncompression.type=hush8\n'
+            'listener.name.x.plain.sasl.jaas.config=a.M required password="a\nhush.b=c";\n'
         )
         self.imported(
             '$ KAFKA_OPTS=-Dpassword=hush9 kafka-topics\n'
