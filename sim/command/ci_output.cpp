@@ -24,7 +24,7 @@ bool write_for_ci(const CiOutput& ci, const std::vector<run::CheckedRun>& runs) 
 
 ExitCode refuse_for_ci(const CiOutput& ci, const std::string& file, ExitCode code) {
   (void)write_for_ci(ci, {{file, file, std::nullopt, run::Verdict::kInconclusive, false,
-                           "it was not run; the command's output has the cause", ""}});
+                           "no seed was run; the command's output has the cause", ""}});
   return code;
 }
 

@@ -17,6 +17,7 @@
 #include "sim/run/memory.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/number.hpp"
+#include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -62,7 +63,7 @@ std::string overwritten_input(const std::string& path) {
   std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
   if (start.starts_with("SQLite format 3"))
     return "this would overwrite the results file or run file " + path;
-  const bool is_json = path.ends_with(".json") && start.find('<') == std::string::npos;
+  const bool is_json = scenario::has_scenario_suffix(path) && start.find('<') == std::string::npos;
   return is_json ? "this would overwrite " + path + ", which may be a scenario" : "";
 }
 

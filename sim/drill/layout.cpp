@@ -46,6 +46,8 @@ void add_writes(const scenario::Model& model, const scenario::Client& client,
         if (source.topic == input) add_writes(model, source, visited, topic);
       }
     }
+    if (!scenario::ignores_keys(client) || topic.in_use.empty()) return;
+    for (std::size_t i = 0; i < topic.assignment.size(); ++i) topic.in_use.try_emplace(i);
     return;
   }
   const double bytes =

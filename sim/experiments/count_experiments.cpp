@@ -16,16 +16,16 @@ std::optional<CountExperiment> count_with(const RecordAdvice& advice, scenario::
   CountExperiment out{advice};
   out.before = out.after = outcome.counts.at(advice.count);
   const scenario::Model resolved = scenario::resolve(model, outcome.seed).model;
-  std::vector<checkers::SettingChange> initial;
+  std::vector<std::string> settings;
   for (const checkers::SettingChange& change : advice.changes) {
-    const scenario::Setting setting = scenario::parse_setting(set_options({change})[0]).value();
-    const bool keeps = change_faults(model, resolved, change) &&
-                       setting.scope == scenario::SettingScope::kTopic &&
-                       goes_further(initial_value(resolved, setting.of, change.name), change);
-    if (!keeps) initial.push_back(change);
+    std::vector<std::string> own = set_options({change});
+    const scenario::Setting setting = scenario::parse_setting(own.front()).value();
+    if (change_faults(model, resolved, change) && setting.scope == scenario::SettingScope::kTopic)
+      own = topic_settings(model, resolved, change, setting.of).settings;
+    settings.insert(settings.end(), own.begin(), own.end());
   }
   const Result<scenario::Model> changed =
-      scenario::with_settings(model, set_options(initial), scenario::SameValue::kFine);
+      scenario::with_settings(model, settings, scenario::SameValue::kFine);
   if (!changed) {
     out.problem = changed.error().message;
     return out;

@@ -92,23 +92,6 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
   return out;
 }
 
-// Empty unless a topic's value goes further already, which a setting for all topics would undo.
-std::optional<std::vector<std::string>> for_some_topics(const scenario::Model& model,
-                                                        const scenario::Model& resolved,
-                                                        const checkers::SettingChange& change) {
-  std::vector<std::string> out;
-  bool undoes = false;
-  for (const scenario::Topic& topic : model.topics) {
-    const std::int64_t own = initial_value(resolved, topic.name, change.name);
-    if (goes_further(own, change)) {
-      undoes = true;
-    } else if (std::to_string(own) != change.to) {
-      out.push_back(fmt::format("topic:{}:{}={}", topic.name, change.name, change.to));
-    }
-  }
-  return undoes ? std::optional(out) : std::nullopt;
-}
-
 // A topic or client keeps its value if that goes further, a client also if its config forbids the
 // new one. A setting applies to both halves of a copier.
 Result<scenario::Model> changed_model(const scenario::Model& model, const scenario::Model& resolved,
@@ -122,10 +105,10 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     return scenario::with_settings(with_faults, settings, scenario::SameValue::kFine);
   };
   if (advice.scope == Advice::Scope::kTopic) {
-    if (auto some = for_some_topics(model, resolved, change);
-        some && (by_fault || !some->empty())) {
-      some->insert(some->end(), experiment.settings.begin() + 1, experiment.settings.end());
-      experiment.settings = *std::move(some);
+    auto [some, keeps_any] = topic_settings(model, resolved, change);
+    if (by_fault || (keeps_any && !some.empty())) {
+      some.insert(some.end(), experiment.settings.begin() + 1, experiment.settings.end());
+      experiment.settings = std::move(some);
     }
   }
   if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas") {
@@ -133,7 +116,7 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
     if (std::ranges::count(model.topics, offsets, &scenario::Topic::name) > 0)
       experiment.settings.front() = fmt::format("topic:{}:{}={}", offsets, advice.setting, value);
-    if (by_fault && goes_further(initial_value(resolved, offsets, change.name), change))
+    if (by_fault && goes_further(resolved, offsets, change))
       experiment.settings.erase(experiment.settings.begin());
   }
   Result<scenario::Model> everywhere = apply(experiment.settings);

@@ -7,51 +7,102 @@
 
 #include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/config.hpp"
 
 namespace logarium::run {
+namespace {
 
-bool goes_further(std::int64_t own, const checkers::SettingChange& setting) {
-  const auto from = whole_number(setting.from), to = whole_number(setting.to);
-  if (!from || !to) return false;
-  if (own < 0) own = INT64_MAX;  // no limit on retention
-  return *to < *from ? own < *to : own > *to;
+using scenario::faults::ConfigChange;
+
+const scenario::ConfigMap& own_config(const scenario::Model& model, const std::string& topic) {
+  static const scenario::ConfigMap none;
+  for (const scenario::Topic* one : scenario::all_topics(model)) {
+    if (one->name == topic) return one->config;
+  }
+  return none;
 }
 
 std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
                            const std::string& name) {
   const scenario::ConfigMap& brokers = resolved.cluster.config;
-  const std::int64_t value =
+  const std::int64_t inherited =
       scenario::config_number(brokers, scenario::find_topic_config(name)->server_name,
                               scenario::config_number(brokers, scenario::ConfigKind::kTopic, name));
-  const auto own = std::ranges::find(resolved.topics, topic, &scenario::Topic::name);
-  return own == resolved.topics.end() ? value : scenario::config_number(own->config, name, value);
+  return scenario::config_number(own_config(resolved, topic), name, inherited);
+}
+
+// The config's name in this fault; empty if the fault neither sets nor deletes it.
+std::string name_in(const ConfigChange& change, const std::string& name) {
+  const ConfigEntry* of_topics = scenario::find_topic_config(name);
+  const bool of_brokers = change.kind() == scenario::ConfigKind::kServer && of_topics != nullptr;
+  const std::string& own = of_brokers ? of_topics->server_name : name;
+  return change.config.contains(own) || change.deletes(own) ? own : "";
+}
+
+// Then a topic that inherits the config must go on doing so.
+bool brokers_value_changes(const scenario::Model& model, const std::string& name) {
+  return std::ranges::any_of(model.faults, [&name](const scenario::Fault& fault) {
+    const auto* change = fault.action.as<scenario::faults::ChangeBrokerConfig>();
+    return change != nullptr && !name_in(*change, name).empty();
+  });
+}
+
+}  // namespace
+
+bool goes_further(const scenario::Model& resolved, const std::string& topic,
+                  const checkers::SettingChange& setting) {
+  const auto from = whole_number(setting.from), to = whole_number(setting.to);
+  if (!from || !to) return false;
+  std::int64_t own = initial_value(resolved, topic, setting.name);
+  if (own < 0) own = INT64_MAX;  // no limit on retention
+  return *to < *from ? own < *to : own > *to;
+}
+
+TopicSettings topic_settings(const scenario::Model& model, const scenario::Model& resolved,
+                             const checkers::SettingChange& setting, const std::string& only) {
+  TopicSettings out;
+  const auto add = [&](const std::string& topic, const std::string& scope) {
+    if (goes_further(resolved, topic, setting)) {
+      out.keeps_any = true;
+    } else if (std::to_string(initial_value(resolved, topic, setting.name)) != setting.to) {
+      out.settings.push_back(fmt::format("{}:{}={}", scope, setting.name, setting.to));
+    }
+  };
+  const bool on_brokers = brokers_value_changes(model, setting.name);
+  for (const scenario::Topic* topic : scenario::all_topics(model)) {
+    if ((only.empty() || topic->name == only) &&
+        (!on_brokers || topic->config.contains(setting.name)))
+      add(topic->name, "topic:" + topic->name);
+  }
+  if (on_brokers) add({}, "broker");
+  return out;
 }
 
 bool change_faults(scenario::Model& model, const scenario::Model& resolved,
                    const checkers::SettingChange& setting) {
-  const ConfigEntry* of_topics = scenario::find_topic_config(setting.name);
-  bool sets_blamed = false;
+  const bool on_brokers = brokers_value_changes(model, setting.name);
+  bool any = false;
   for (scenario::Fault& fault : model.faults) {
-    auto* change = fault.action.as<scenario::faults::ConfigChange>();
-    if (change == nullptr) continue;
-    const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
-                          change->deletes(setting.name) &&
-                          !goes_further(initial_value(resolved, "", setting.name), setting);
-    if (inherits) std::erase(change->deleted, setting.name);
-    const bool of_brokers = change->kind() == scenario::ConfigKind::kServer && of_topics != nullptr;
-    const std::string& name = of_brokers ? of_topics->server_name : setting.name;
-    if (!inherits && !change->config.contains(name)) continue;
+    auto* change = fault.action.as<ConfigChange>();
+    const std::string name = change == nullptr ? "" : name_in(*change, setting.name);
+    if (name.empty()) continue;
+    any = true;
     fault.optional = true;  // the new value may leave it nothing to change
+    if (change->deletes(name)) {
+      if (change->kind() != scenario::ConfigKind::kTopic || on_brokers ||
+          goes_further(resolved, {}, setting))
+        continue;
+      std::erase(change->deleted, name);
+    }
     scenario::ConfigValue& value = change->config[name];
     if (!value.text.empty() && value.text != setting.from) continue;
-    sets_blamed = sets_blamed || !inherits;
     value = {};
     value.text = setting.to;
   }
-  return sets_blamed;
+  return any;
 }
 
 std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,

@@ -3,7 +3,9 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
@@ -13,15 +15,24 @@ namespace logarium::run {
 // Steps a run to its end. False: it was stopped before.
 using Finisher = std::function<bool(Run&)>;
 
-// Whether a topic's value is beyond the new one already. Only numbers can be.
-[[nodiscard]] bool goes_further(std::int64_t own, const checkers::SettingChange& setting);
-// The value that the topic starts with, or else the brokers' default. REQUIRES: a topic config.
-[[nodiscard]] std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
-                                         const std::string& name);
 // A fault that changes the config would bring the blamed value back, so it gets the new one. True
-// if a fault sets the blamed value itself.
+// if any fault sets or deletes the config.
 bool change_faults(scenario::Model& model, const scenario::Model& resolved,
                    const checkers::SettingChange& setting);
+// The settings that give a topic config its new value at the start of a run, in the named topic or
+// else in all. A value that goes further stays.
+struct TopicSettings {
+  std::vector<std::string> settings;
+  bool keeps_any = false;
+};
+[[nodiscard]] TopicSettings topic_settings(const scenario::Model& model,
+                                           const scenario::Model& resolved,
+                                           const checkers::SettingChange& setting,
+                                           const std::string& only = {});
+// Whether the value that a topic starts with is beyond the new one already. For an unknown topic
+// that is the brokers' value. REQUIRES: a topic config.
+[[nodiscard]] bool goes_further(const scenario::Model& resolved, const std::string& topic,
+                                const checkers::SettingChange& setting);
 // With the seed of `before`. Empty when it was stopped.
 [[nodiscard]] std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
                                                const RunOptions& options, const Finisher& finish);

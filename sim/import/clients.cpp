@@ -45,12 +45,14 @@ void settle_sizes(Facts& facts) {
 
 void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scenario::Client>& out) {
   constexpr std::int64_t kKeyMax = 999'999;
+  const auto is_uneven = [](const auto& topic) { return !topic.second.partition_shares.empty(); };
   facts.notes.add(
       Notes::Kind::kAssumed,
-      fmt::format("each topic has one producer {}, whose keys spread the records evenly "
-                  "over the partitions",
-                  facts.transactional ? "that commits a transaction every 100 ms"
-                                      : "without transactions"));
+      fmt::format(
+          "each topic has one producer {}, whose keys spread the records evenly "
+          "over the partitions{}",
+          facts.transactional ? "that commits a transaction every 100 ms" : "without transactions",
+          std::ranges::any_of(facts.topics, is_uneven) ? ", unless it has weights" : ""));
   if (!facts.producer_config) {
     facts.notes.add(Notes::Kind::kAssumed,
                     "producers have the Java client's default configs, such as acks=all");

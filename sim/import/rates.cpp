@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/sample.hpp"
 
 namespace logarium::importer {
@@ -117,7 +118,7 @@ void set_rates(Facts& facts, std::int64_t rate_max, scenario::Model& model) {
     const TopicFacts& topic = facts.topics.at(client.topic);
     const std::int64_t rate = rate_of(client.topic, topic, share, model.sample, facts.notes);
     client.rate = scenario::Number::constant(rate);
-    if (std::ssize(topic.partition_shares) == topic.partitions)
+    if (std::ssize(topic.partition_shares) == topic.partitions && !scenario::ignores_keys(client))
       spread_unevenly(topic, model.sample, client, facts.notes);
     if (model.sample > 1 && rate < kSparsePerPartition * topic.partitions * model.sample) {
       facts.notes.add(Notes::Kind::kMapped,

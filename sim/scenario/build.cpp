@@ -304,6 +304,14 @@ class Builder {
     return Random(plan_.seed).derive("application").derive(name);
   }
 
+  // The producers of one entry share their table of keys.
+  workload::ProducerLoad next_load(const Client& client, std::int64_t turn) {
+    if (turn == 0) load_ = producer_load(model_, client);
+    load_.application = ++applications_;
+    load_.turn = static_cast<std::int32_t>(turn);
+    return load_;
+  }
+
   world::NodeIndex add_producer(const Client& client, std::int64_t turn, const std::string& name) {
     Properties properties = properties_of(client.config);
     properties.try_emplace("client.id", name);
@@ -315,11 +323,10 @@ class Builder {
       application = std::make_unique<workload::RelayApplication>(++applications_);
     } else if (is_transactional(client)) {
       application = std::make_unique<workload::TransactionalProducer>(
-          producer_load(model_, client, ++applications_, turn),
-          transaction_load(client, config.value()), random_of(name));
+          next_load(client, turn), transaction_load(client, config.value()), random_of(name));
     } else {
-      application = std::make_unique<workload::ProducerApplication>(
-          producer_load(model_, client, ++applications_, turn), random_of(name));
+      application =
+          std::make_unique<workload::ProducerApplication>(next_load(client, turn), random_of(name));
     }
     return add_client_node(name, user_of(client), weighed(config.value(), model_, client),
                            std::move(application));
@@ -451,6 +458,7 @@ class Builder {
   std::vector<Endpoint> bootstrap_;
   std::map<std::string, std::int64_t> named_;
   std::set<std::string> joined_;  // groups whose members to join are there
+  workload::ProducerLoad load_;
   std::uint16_t applications_ = 0;
   world::DiskOptions::WriteWeight write_weight_ = write_weight(model_);
 };

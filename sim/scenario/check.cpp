@@ -69,24 +69,11 @@ void check_producer(const Client& client, const std::string& at, const Names& na
   if (!client.has_keys() && client.tombstones.high > 0) {
     findings.add_at(at + ".tombstones", "a tombstone needs a key; add \"keys\"");
   }
-}
-
-void check_weights(const Model& model, const Client& client, const std::string& path,
-                   Findings& findings) {
-  const std::vector<std::int64_t>& weights = client.partition_weights;
-  if (weights.empty()) return;
-  const std::string at = path + ".producer.partition weights";
-  if (client.keys) findings.add_at(at, "the weights choose the keys; remove them or \"keys\"");
-  if (std::ranges::max(weights) == 0) findings.add_at(at, "one weight must be above 0");
-  const auto topic = std::ranges::find(model.topics, client.topic, &Topic::name);
-  const Number count = Number::constant(std::ssize(weights));
-  if (topic == model.topics.end() ||
-      (topic->assignment.empty() ? topic->partitions != count
-                                 : topic->assignment.size() != weights.size())) {
-    findings.add_at(at, fmt::format("each partition needs one weight, so \"topics\" must list {} "
-                                    "with \"partitions\": {}",
-                                    client.topic, weights.size()));
-  }
+  if (client.partition_weights.empty()) return;
+  const auto refuse = [&](const char* why) { findings.add_at(at + ".partition weights", why); };
+  if (client.keys) refuse("the weights choose the keys; remove them or \"keys\"");
+  if (std::ranges::max(client.partition_weights) == 0) refuse("one weight must be above 0");
+  if (ignores_keys(client)) refuse("the weights have no effect with partitioner.ignore.keys");
 }
 
 // Where a file has Client::config.
@@ -190,7 +177,6 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
     const Client& client = model.clients[i];
     const std::string path = fmt::format("clients[{}]", i);
     check_client(client, path, names, findings);
-    check_weights(model, client, path, findings);
     if (client.start.least() >= model.duration.greatest()) {
       findings.add_at(fmt::format("{}.{}.start", path, kind_name(client.kind)),
                       fmt::format("the client would never start: the run ends at {}",

@@ -59,15 +59,12 @@ workload::GroupLoad member_load(const Model& model, const Client& client) {
   return load;
 }
 
-workload::ProducerLoad producer_load(const Model& model, const Client& client,
-                                     std::uint16_t application, std::int64_t turn) {
+workload::ProducerLoad producer_load(const Model& model, const Client& client) {
   workload::ProducerLoad load;
-  load.application = application;
   load.topic = client.topic;
   load.rate = client.rate.value();
   load.per = seconds(3600) * model.sample;
   load.count = static_cast<std::int32_t>(client.count.value());
-  load.turn = static_cast<std::int32_t>(turn);
   load.spacing = client.spacing == SpacingKind::kPoisson
                      ? workload::ProducerLoad::Spacing::kPoisson
                      : workload::ProducerLoad::Spacing::kConstant;

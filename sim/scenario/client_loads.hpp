@@ -20,8 +20,8 @@ namespace logarium::scenario {
                                                      std::uint16_t application,
                                                      const std::string& id);
 [[nodiscard]] workload::GroupLoad member_load(const Model& model, const Client& client);
-[[nodiscard]] workload::ProducerLoad producer_load(const Model& model, const Client& client,
-                                                   std::uint16_t application, std::int64_t turn);
+// Without its `application` and `turn`.
+[[nodiscard]] workload::ProducerLoad producer_load(const Model& model, const Client& client);
 [[nodiscard]] workload::ConsumerLoad consumer_load(const Model& model, const Client& client);
 [[nodiscard]] workload::TransactionLoad transaction_load(const Client& client,
                                                          const ProducerConfig& config);

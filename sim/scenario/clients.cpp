@@ -78,6 +78,37 @@ std::string uncounted_outputs(const Model& model, const Client& copier) {
          " with isolation.level=read_committed";
 }
 
+std::vector<const Topic*> all_topics(const Model& model) {
+  std::vector<const Topic*> out;
+  for (const Topic& topic : model.topics) out.push_back(&topic);
+  for (const Fault& fault : model.faults) {
+    if (const auto* create = fault.action.as<faults::CreateTopic>()) out.push_back(&create->topic);
+  }
+  return out;
+}
+
+bool ignores_keys(const Client& client) {
+  const ConfigMap& config = producer_configs(client);
+  const auto given = config.find("partitioner.ignore.keys");
+  return given != config.end() && lower_case(given->second.text) != "false";
+}
+
+std::string rehashed_weights(const Model& model, const Client& producer) {
+  const std::int64_t weights = std::ssize(producer.partition_weights);
+  if (weights == 0) return {};
+  for (const Topic* topic : all_topics(model)) {
+    const Number partitions = topic->assignment.empty()
+                                  ? topic->partitions
+                                  : Number::constant(std::ssize(topic->assignment));
+    if (topic->name != producer.topic || partitions == Number::constant(weights)) continue;
+    return fmt::format(
+        "\"partition weights\" are for {} partitions; {} has another number, so their keys spread "
+        "differently",
+        weights, producer.topic);
+  }
+  return {};
+}
+
 std::optional<bool> compresses(const ConfigMap& config) {
   const auto given = config.find("compression.type");
   if (given == config.end()) return std::nullopt;

@@ -28,6 +28,12 @@ struct ClientNode {
 [[nodiscard]] std::vector<std::string> client_addresses(const Model& model);
 // Empty for a consumer.
 [[nodiscard]] const ConfigMap& producer_configs(const Client& client);
+// With those that faults create.
+[[nodiscard]] std::vector<const Topic*> all_topics(const Model& model);
+// Whether its producer may choose partitions without regard to the keys.
+[[nodiscard]] bool ignores_keys(const Client& client);
+// A notice if its partition weights are for another number of partitions; else empty.
+[[nodiscard]] std::string rehashed_weights(const Model& model, const Client& producer);
 // Whether compression.type names a codec. Empty if it is not set.
 [[nodiscard]] std::optional<bool> compresses(const ConfigMap& config);
 // Whether a producer or a leader may compress the client's records, or copies of them.

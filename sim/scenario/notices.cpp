@@ -567,6 +567,9 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_late_faults(model, out);
   add_empty_selections(model, out);
   add_uncounted(model, out);
+  for (const Client& client : model.clients) {
+    if (std::string why = rehashed_weights(model, client); !why.empty()) out.push_back(why);
+  }
   add_quotas_of_nobody(model, out);
   add_capped_backoffs(model, out);
   add_unread_by_own_assignment(model, out);

@@ -50,15 +50,6 @@ std::vector<std::int64_t> values_of(const ConfigMap& config, ConfigKind kind,
 }
 
 // With those that faults create.
-std::vector<const Topic*> all_topics(const Model& model) {
-  std::vector<const Topic*> out;
-  for (const Topic& topic : model.topics) out.push_back(&topic);
-  for (const Fault& fault : model.faults) {
-    if (const auto* create = fault.action.as<faults::CreateTopic>()) out.push_back(&create->topic);
-  }
-  return out;
-}
-
 std::int64_t partition_count_of(const Topic& topic) {
   return topic.assignment.empty() ? topic.partitions.greatest() : std::ssize(topic.assignment);
 }

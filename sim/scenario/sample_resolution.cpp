@@ -10,6 +10,7 @@
 
 #include "engine/base/time_text.hpp"
 #include "engine/client/partitioner.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/workload/producer_application.hpp"
 
@@ -28,7 +29,8 @@ double lowest_rate(const std::vector<const Client*>& producers, std::int64_t par
   const Client* hashed = nullptr;
   for (const Client* producer : producers) {
     if (hashed == nullptr || hashed->keys != producer->keys ||
-        hashed->partition_weights != producer->partition_weights)
+        hashed->partition_weights != producer->partition_weights ||
+        ignores_keys(*hashed) != ignores_keys(*producer))
       shares = partition_shares(*producer, partitions);
     hashed = producer;
     for (std::size_t i = 0; i < rates.size(); ++i) {
@@ -73,6 +75,7 @@ std::vector<double> shares_of_keys(const Client& producer, std::int64_t partitio
 }  // namespace
 
 std::vector<double> partition_shares(const Client& producer, std::int64_t partitions) {
+  if (ignores_keys(producer)) return shares_of_keys({}, partitions);
   if (producer.partition_weights.empty()) return shares_of_keys(producer, partitions);
   // In a topic with another number of partitions the keys are hashed anew.
   const workload::WeightedKeys keys(producer.partition_weights);

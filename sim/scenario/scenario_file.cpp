@@ -1,7 +1,6 @@
 #include "sim/scenario/scenario_file.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -65,11 +64,15 @@ void add_files(const std::filesystem::path& folder, std::set<std::filesystem::pa
   if (failure) paths.push_back(folder.generic_string());
   for (const fs::path& path : entries) {
     const std::string name = lower_case(path.filename().string());
-    // macOS keeps metadata in "._NAME", and Kubernetes a second path to each file in "..data".
-    if (name.starts_with("._") || name.starts_with("..") || name == "schema.json") continue;
+    // macOS keeps metadata in "._NAME", Emacs a lock in ".#NAME", and Kubernetes a second path to
+    // each file in "..data".
+    if (name.starts_with("._") || name.starts_with(".#") || name.starts_with("..") ||
+        name == "schema.json")
+      continue;
+    const bool may_be_folder = !path.has_extension() && !fs::exists(path, ignored);
     if (fs::is_directory(path, ignored)) {
       add_files(path, visited, paths);
-    } else if (name.ends_with(".json") || name.ends_with(".jsonc") || name.ends_with(".json5")) {
+    } else if (has_scenario_suffix(name) || may_be_folder) {
       paths.push_back(path.generic_string());
     }
   }
@@ -120,8 +123,10 @@ ReadResult read_file(const std::string& path, Naming naming) {
   const std::filesystem::path file(path);
   if (!std::filesystem::exists(file, failure))
     return failed(path, "there is no such file" + near_in_library(path));
-  if (std::filesystem::is_directory(file, failure) && ::access(path.c_str(), R_OK | X_OK) != 0)
-    return failed(path, "this folder cannot be read");
+  if (std::filesystem::is_directory(file, failure)) {
+    const std::filesystem::directory_iterator entries(file, failure);
+    if (failure) return failed(path, "this folder cannot be read");
+  }
   if (!std::filesystem::is_regular_file(file, failure))
     return failed(path, "this is not a regular file");
   if (std::filesystem::file_size(file, failure) > kFileBytesMax) {
@@ -148,6 +153,11 @@ std::string file_as_utf8(const std::string& path) {
   std::ostringstream bytes;
   bytes << std::ifstream(path, std::ios::binary).rdbuf();
   return unicode_text(std::move(bytes).str()).value_or("");
+}
+
+bool has_scenario_suffix(const std::string& path) {
+  const std::string lower = lower_case(path);
+  return lower.ends_with(".json") || lower.ends_with(".jsonc") || lower.ends_with(".json5");
 }
 
 std::vector<ListEntry> list(const std::string& directory) {

@@ -56,8 +56,9 @@ struct ListEntry {
   std::vector<Problem> problems;  // when it does not read
   bool has_sites = false;
 };
-// All scenario files (.json, .jsonc and .json5, except schema.json) below a directory, in order of
-// path. Links are followed.
+// .json, .jsonc or .json5, in any case.
+[[nodiscard]] bool has_scenario_suffix(const std::string& path);
+// All scenario files except schema.json below a directory, in order of path. Links are followed.
 [[nodiscard]] std::vector<ListEntry> list(const std::string& directory);
 
 }  // namespace logarium::scenario

@@ -47,7 +47,9 @@ class InFolder(unittest.TestCase):
     def test_a_broken_link_is_an_error_and_hides_no_other_file(self):
         folder = self.save('all/b.json', PASSES).parent
         (folder / 'a.json').symlink_to('gone.json')
-        self.assertEqual(self.call('run', folder), (3, 2, 1))
+        (folder / 'mount').symlink_to('gone')
+        (folder / 'last.log').symlink_to('gone.log')
+        self.assertEqual(self.call('run', folder), (3, 3, 2))
 
     def test_the_extra_files_of_macos_and_kubernetes_are_no_scenarios(self):
         folder = self.root / 'all'
@@ -66,8 +68,9 @@ class InFolder(unittest.TestCase):
 
     def test_the_report_replaces_no_other_file_of_the_command(self):
         good = self.save('good.jsonc', PASSES)
-        for more in ('--junit', good), ('--junit', self.report, '--html', self.report):
-            done = subprocess.run([PROGRAM, 'run', good, *more], capture_output=True, check=False)
+        for more in ((self.root, '--junit', good), ('--junit', good, self.report),
+                     (good, '--junit', self.report, '--html', self.report)):
+            done = subprocess.run([PROGRAM, 'run', *more], capture_output=True, check=False)
             self.assertEqual(done.returncode, 3)
         self.assertEqual(json.loads(good.read_text()), PASSES)
 

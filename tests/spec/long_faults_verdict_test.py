@@ -113,7 +113,8 @@ class OldAddresses(Case):
     def test_a_connection_that_the_client_does_not_use_for_lookups_is_no_help(self):
         result = incident(fault(10, 'stop', 'leader(t-0)', 25),
                           fault(11, 'new address', 'leader(t-0)'),
-                          fault(26, 'new address', 'leader(t-0)'), reader=COPIER, min_isr=2)
+                          fault(26, 'new address', 'leader(t-0)'), reader=COPIER, min_isr=2,
+                          seed=3)
         self.assertGreater(lasted(result, 'commits', ''), 200)
         self.assertGreater(lasted(result, 'commits', 'no longer have'), 80)
 

@@ -7,6 +7,7 @@ import unittest
 from verdict_test import call, producer, run
 
 TOPIC = {'name': 't', 'assignment': [[1], [2], [3]]}
+IGNORES = {'partitioner.ignore.keys': True}
 
 
 def weighted(weights, **more):
@@ -38,8 +39,24 @@ class Weights(unittest.TestCase):
                               'clients': [weighted([99, 0, 1])]}, '--sample', '10')
         self.assertIn('a simulated record every 5.0 s', ' '.join(done.stdout.split()))
 
+    def test_weights_for_another_number_of_partitions_get_a_note(self):
+        case = {'topics': [{'name': 't', 'partitions': 3}], 'clients': [weighted([8, 1, 1])]}
+        for options in (), ('--set', 'partitions=6'):
+            done = call(['run'], case, *options)
+            self.assertEqual(done.returncode, 0)
+            self.assertEqual('are for 3 partitions' in done.stdout, bool(options))
+
+    def test_the_drill_knows_that_ignored_keys_reach_every_partition(self):
+        """The one key belongs to a partition with three replicas."""
+        topic = {'name': 't', 'assignment': [[1, 2, 3], [2, 3, 1], [3]]}
+        for config in {}, IGNORES:
+            one_key = producer(keys={'uniform': [0, 0]}, config=config)
+            done = call(['drill'], {'topics': [topic], 'clients': [one_key]},
+                        '--only', 'broker', '--no-advice', '--for', '5s')
+            self.assertEqual('broker 3 lost' in done.stdout, bool(config), done.stdout)
+
     def test_weights_that_cannot_apply_are_refused(self):
-        for client, message in ((weighted([1, 2]), 'must list t with "partitions": 2'),
+        for client, message in ((weighted([1, 2, 3], config=IGNORES), 'partitioner.ignore.keys'),
                                 (weighted([0, 0, 0]), 'above 0'),
                                 (weighted([1, -1, 1]), 'partition weights'),
                                 (weighted([1, 1, 1], keys={'zipf': 9}), 'remove them or "keys"')):

@@ -25,6 +25,24 @@ class Experiments(unittest.TestCase):
             self.assertGreater(tried['before_s'], 9)
             self.assertEqual(tried['after_s'], 0, tried)
 
+    def test_a_lower_min_isr_stays_if_a_fault_deletes_it_for_a_while(self):
+        low = {'min.insync.replicas': 1}
+        stops = [{'at': '8s', 'for': '12s', 'stop': ['broker(2)', 'broker(3)']},
+                 {'at': '24s', 'for': '30s', 'stop': 'broker(2)'}]
+        for fault, of in ('change config', {'topic': 't'}), ('change broker config', {}):
+            changes = [{'at': '25s', fault: {**of, 'delete': 'min.insync.replicas'}},
+                       {'at': '35s', fault: {**of, 'config': low}}]
+            first = [] if of else [{'at': '0s', fault: {'config': low}}]
+            result = run('--explain', cluster={'elr': False, 'config': {'min.insync.replicas': 3}},
+                         topics=[{'name': 't', 'assignment': [[1, 2, 3]],
+                                  'config': low if of else {}}],
+                         duration='70s', clients=[producer(rate='50/s')],
+                         faults=first + changes + stops)
+            (tried,) = (one for one in result['experiments']
+                        if one['setting'] == 'min.insync.replicas')
+            self.assertGreater(tried['before_s'], 9)
+            self.assertEqual(tried['after_s'], 0, tried)
+
     def test_unlimited_retention_stays_before_and_after_the_fault(self):
         for name, topic in ('retention.bytes', 't'), ('log.retention.bytes', None):
             result = run('--explain', duration='90s', clients=[producer(rate='50/s'), member()],
