@@ -1,5 +1,7 @@
 #include "sim/scenario/clients.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
