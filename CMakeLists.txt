@@ -1,9 +1,13 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(logarium VERSION 0.3.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Logarium needs g++ 16 or newer; this is ${CMAKE_CXX_COMPILER_VERSION}")
+endif()
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 
@@ -62,10 +66,10 @@ if(LOGARIUM_UNITY)
   target_compile_options(logarium_flags INTERFACE
     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1250000>)
 endif()
-# g++ 12 at -O2 takes the storage of an empty std::optional or std::variant for uninitialised values
+# g++ at -O2 takes the storage of an empty std::optional or std::variant for uninitialised values
 # that are read; clang and the sanitizers watch over the real ones.
 target_compile_options(logarium_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-# In tests g++ 12 wants every member of an aggregate. It sees null pointers inside std::ifstream there,
+# In tests g++ wants every member of an aggregate. It sees null pointers inside std::ifstream there,
 # and inside std::variant in batches; a build without batches looks for them elsewhere. In a batch it
 # takes a file's own types for those of a header.
 target_compile_options(logarium_flags INTERFACE
@@ -272,7 +276,7 @@ logarium_folder(sim/checkers WITH cold_sim LINKS sim_world sim_cluster sim_fuzz 
 logarium_folder(sim/scenario WITH cold_sim LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json
   HOT hot_sim driver)
 logarium_folder(sim/trace WITH cold_sim LINKS engine_group sim_cluster
-  PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json HOT hot_sim chunk_* event view)
+  PRIVATE SQLite3::SQLite3 nlohmann_json::nlohmann_json HOT hot_sim chunk_* event view)
 logarium_folder(sim/history WITH hot_sim LINKS engine_protocol sim_archive)
 logarium_folder(sim/observers WITH cold_sim LINKS sim_scenario sim_history
   HOT hot_sim cause_log client_feed* group_costs hindrances milestones retention_clues topic_surprises)
@@ -323,7 +327,7 @@ if(Boost_FOUND AND (YAML_FOUND OR embedded))
   logarium_folder(sim/cli LINKS sim_tools sim_drill sim_attach sim_import sim_kafka sim_rest
     sim_batch sim_sites_lab
     PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
-  # Asio is compiled once, in engine/live/asio.cpp. g++ 12 sees null pointers in its headers.
+  # Asio is compiled once, in engine/live/asio.cpp. g++ sees null pointers in its headers.
   target_compile_definitions(engine_live PRIVATE BOOST_ASIO_SEPARATE_COMPILATION)
   set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp engine/live/http_server.cpp
     PROPERTIES COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
@@ -369,7 +373,7 @@ target_link_libraries(source_fingerprint PRIVATE logarium_flags)
 get_target_property(unit sim_trace NAME)
 target_sources(${unit} PRIVATE $<TARGET_OBJECTS:source_fingerprint>)
 
-# logarium_program(NAME MAIN LINKS...). g++ 12 sees null pointers in CLI11's headers.
+# logarium_program(NAME MAIN LINKS...). g++ sees null pointers in CLI11's headers.
 function(logarium_program name main)
   add_executable(${name} ${main})
   target_link_libraries(${name} PRIVATE ${optimised_first} ${ARGN} CLI11::CLI11)

@@ -126,7 +126,7 @@ def check(tidy: str, file: Path, settings: str, deadline: float) -> str:
 
 def main() -> None:
     deadline = time.monotonic() + float(sys.argv[1])
-    tidy = shutil.which("clang-tidy-14") or shutil.which("clang-tidy") or skip("no clang-tidy")
+    tidy = shutil.which("clang-tidy-22") or skip("no clang-tidy-22")
     base = base_commit()
     files, unused = select(git_files("diff", "--name-only", base, "--", "*.cpp", "*.hpp"))
     commands = compile_commands() if files else {}

@@ -4,37 +4,30 @@
 # shellcheck source=.ci/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 need_packages clients
+tests/make_venv.sh || exit 1
 need_program
 foreign=$root/build/foreign
 mkdir -p "$foreign" || exit 1
 export PYTHONDONTWRITEBYTECODE=1
 
-# A toolchain on the PATH is kept: its packages may conflict with the distribution's.
-have() { hash "$@" 2>/dev/null; }
+# need_tool LEAST COMMAND...: the first number that the command prints must be that version or later.
+need_tool() {
+  local version
+  version=$("${@:2}" 2>/dev/null | grep -oE '[0-9]+([.][0-9]+)*' | head -n 1)
+  printf '%s\n' "$1" "${version:-0}" | sort -CV ||
+    { echo "this part needs $2 $1 or newer on the PATH; found ${version:-none}" && exit 1; }
+}
 
 need_java() {
-  have javac mvn || need_packages java
+  need_tool 25 javac --version
+  need_tool 3.10 mvn --batch-mode --version
   # Maven runs for seconds, which is too short for the second compiler to pay off.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1"
 }
 
-need_node() { have node npm || need_packages node; }
+need_node() { need_tool 26 node --version; }
 
-# The Go clients need Go 1.26. Go 1.21 and later can download it as a module. Debian 12 has such a
-# Go in bookworm-backports, which the launcher sets up for the program.
-need_go() {
-  local minor=0
-  if have go; then minor=$(go env GOVERSION | sed -E 's/^go1[.]([0-9]+).*/\1/'); fi
-  if ((minor < 21)) && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; then
-    need_packages program
-    need_packages go-bookworm
-    PATH=/usr/lib/go-1.22/bin:$PATH
-  elif ((minor < 21)); then
-    need_packages go
-  fi
-  if ((minor < 26)); then export GOTOOLCHAIN=go1.26.8; fi
-  go version || exit 1
-}
+need_go() { need_tool 1.27 go version; }
 
 # need_clients NAME...: installs those clients of tests/live/clients/install.sh, or ends the part.
 need_clients() {

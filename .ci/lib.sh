@@ -11,10 +11,10 @@ export CI=true LOGARIUM_PRESET=ci-release CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=
 # Git otherwise refuses a checkout of another owner, which is common in containers.
 export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=safe.directory GIT_CONFIG_VALUE_0=$root
 
-# The distribution's Python packages belong to its own python3. It may be installed only later.
-python=python3
+# tests/make_venv.sh makes this environment, which may be only later.
+PATH=$root/build/venv/bin:$PATH
 # shellcheck disable=SC2034  # for the scripts that source this file
-if [[ -x /usr/bin/python3 || -x /usr/bin/apt-get ]]; then python=/usr/bin/python3; fi
+python=python3
 
 # ---- results ------------------------------------------------------------------------------------
 

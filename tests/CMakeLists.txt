@@ -71,9 +71,8 @@ if(NOT LOGARIUM_TESTS)
   return()
 endif()
 
-# The distribution's own python3 first: the packages of the distribution belong to it.
-find_program(LOGARIUM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
-find_program(LOGARIUM_PYTHON python3 REQUIRED)
+# tests/make_venv.sh makes this environment, with the libraries that the scripts import.
+find_program(LOGARIUM_TEST_PYTHON python3 HINTS "${PROJECT_SOURCE_DIR}/build/venv/bin" NO_CACHE REQUIRED)
 find_package(Catch2 3 CONFIG REQUIRED)
 include(Catch)
 
@@ -123,7 +122,7 @@ foreach(kind IN LISTS kinds)
     get_filename_component(noun "${script}" NAME_WE)
     set(interpreter bash)
     if(script MATCHES "\\.py$")
-      set(interpreter "${LOGARIUM_PYTHON}")
+      set(interpreter "${LOGARIUM_TEST_PYTHON}")
     endif()
     add_test(NAME "${kind}: ${noun}" COMMAND ${interpreter} "${script}"
       WORKING_DIRECTORY "${CMAKE_SOURCE_DIR}")

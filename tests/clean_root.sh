@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Both README commands on a machine that has nothing: makes a minimal Debian with debootstrap, copies
+# Both README commands on a machine that has only the toolchain: makes a minimal Debian with debootstrap, copies
 # a clean clone of HEAD into it and runs `./logarium run SCENARIO` and `./logarium test` there through
-# chroot. Prints the time of each. Needs root and debootstrap; about 4 GB below $TMPDIR.
+# chroot. Prints the time of each. Needs root, debootstrap and micromamba; about 4 GB below $TMPDIR.
 #
 # usage: tests/clean_root.sh [--keep] [--user] [--ci] [--broken] [bookworm|trixie] [SCENARIO]
 #   --keep   leave the root for a look; its path is printed
@@ -64,6 +64,7 @@ inside() {
 
 timed "debootstrap $suite" bootstrap || exit 125
 timed "furnish" furnish || exit 125
+timed "toolchain" add_toolchain || exit 125
 failed=0
 if [[ $ci == yes ]]; then
   timed ".ci/run" inside .ci/run

@@ -2,7 +2,7 @@
 # The Debian package on a machine that has nothing else: makes it, installs it in a minimal Debian, and
 # uses it there without the checkout: a scenario must have the digest that it has here, a live cluster
 # takes records, the viewer draws a picture without a display, and docs/examples/cmake-project builds
-# and passes its tests. Needs root, debootstrap and about 2 GB below $TMPDIR.
+# and passes its tests. Needs root, debootstrap, micromamba and about 2 GB below $TMPDIR.
 #
 # usage: tests/package_root.sh [--keep] [--fetch] [bookworm|trixie]
 #   --keep   leave the root for a look; its path is printed
@@ -36,7 +36,7 @@ make_package() {
   if [[ $(. /etc/os-release && echo "$VERSION_CODENAME") == "$suite" ]]; then
     here=$("$source/logarium" package) || return
   else
-    new_root && git clone -q "$source" "$root/logarium" || return
+    new_root && add_toolchain && git clone -q "$source" "$root/logarium" || return
     here=$root$(within root /logarium/logarium package) || return
   fi
   cp "$here" "$top/" && here=${here##*/}
@@ -81,7 +81,7 @@ draw() {
 build_project() {
   cp -r "$source/docs/examples/cmake-project" "$root/tmp/project" &&
     within root DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends \
-      cmake make g++ man-db >"$top/tools.log" &&
+      make libc6-dev man-db >"$top/tools.log" && add_toolchain &&
     within root sh -ec 'cd /tmp/project && cmake -B build -DFETCHCONTENT_FULLY_DISCONNECTED=ON
       cmake --build build && ctest --test-dir build --output-on-failure'
 }

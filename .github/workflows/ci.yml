@@ -26,10 +26,12 @@ jobs:
     timeout-minutes: 45
     steps:
       # Without git the checkout has no history.
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git curl bzip2
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - uses: actions/cache@v4
         with:
           path: |
@@ -68,10 +70,12 @@ jobs:
       options: --init
     timeout-minutes: 40
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git curl bzip2
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - uses: actions/cache@v4
         with:
           path: |
@@ -81,6 +85,14 @@ jobs:
           restore-keys: |
             ${{ matrix.part }}.
             first-tier-
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: "25" }
+      - uses: stCarolas/setup-maven@v5
+        with: { maven-version: 3.10.3 }
+      - uses: actions/setup-go@v5
+        with: { go-version: "1.27", cache: false }
+      - uses: actions/setup-node@v4
+        with: { node-version: "26" }
       - name: .ci/full ${{ matrix.part }}
         env:
           PART: ${{ matrix.part }}

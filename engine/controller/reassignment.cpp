@@ -65,7 +65,7 @@ Outcome cancel(const View& view, const Topic& topic, PartitionRef ref, const Par
                   " because it would require an unclean leader election.",
               {}};
     }
-    if (!partition.isr.empty()) change.isr = {change.replicas.front()};
+    if (!partition.isr.empty()) change.isr.assign(1, change.replicas.front());
   }
   return {ErrorCode::kNone, {}, change.build()};
 }

@@ -23,6 +23,8 @@ bool write_for_ci(const CiOutput& ci, const std::vector<run::CheckedRun>& runs) 
 }
 
 ExitCode refuse_for_ci(const CiOutput& ci, const std::string& file, ExitCode code) {
+  // With swapped arguments, --junit names an input.
+  if (const int first = std::ifstream(ci.junit).peek(); first != EOF && first != '<') return code;
   (void)write_for_ci(ci, {{file, file, std::nullopt, run::Verdict::kInconclusive, false,
                            "no seed was run; the command's output has the cause", ""}});
   return code;

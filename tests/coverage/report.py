@@ -14,8 +14,9 @@ FILES_SHOWN = 15
 
 def exported_files(program, folder):
     merged = folder / "merged.profdata"
-    subprocess.run(["llvm-profdata", "merge", "-o", merged, *folder.glob("*.profraw")], check=True)
-    exported = subprocess.run(["llvm-cov", "export", program, f"-instr-profile={merged}",
+    subprocess.run(["llvm-profdata-22", "merge", "-o", merged, *folder.glob("*.profraw")],
+                   check=True)
+    exported = subprocess.run(["llvm-cov-22", "export", program, f"-instr-profile={merged}",
                                "-skip-functions", "-skip-expansions"],
                               check=True, stdout=subprocess.PIPE)
     return json.loads(exported.stdout)["data"][0]["files"]

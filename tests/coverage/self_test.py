@@ -48,7 +48,7 @@ class Report(unittest.TestCase):
         (folder / "engine/log/code.hpp").write_text(CODE)
         (folder / "main.cpp").write_text(SOURCE)
         program = folder / "program"
-        subprocess.run(["clang++", "-std=c++20", "-O1", *FLAGS, f"-I{HERE.parents[1]}",
+        subprocess.run(["clang++-22", "-std=c++23", "-O1", *FLAGS, f"-I{HERE.parents[1]}",
                         folder / "main.cpp", "-o", program], check=True)
         subprocess.run([HERE / "sweep.sh", program, folder / "out"], check=True)
         report = subprocess.run([HERE / "report.py", program, folder / "out"], check=True,

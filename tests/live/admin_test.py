@@ -257,7 +257,7 @@ def an_empty_transactional_id_is_an_invalid_request() -> None:
 
 if __name__ == '__main__':
     if not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: python3-confluent-kafka is not installed')
+        print('skipped: confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([log_dirs_tell_what_lies_on_the_disk, resources_are_listed_by_type,
                    a_replica_is_in_the_one_log_directory_or_cannot_move,

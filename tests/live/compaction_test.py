@@ -130,6 +130,6 @@ def the_last_value_of_each_key_stays():
 
 if __name__ == '__main__':
     if not have_kcat() or not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: kcat or python3-confluent-kafka is not installed')
+        print('skipped: kcat or confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([the_last_value_of_each_key_stays]))

@@ -149,7 +149,7 @@ def topics_have_the_configs_that_applications_set():
 
 if __name__ == '__main__':
     if not have_kcat() or not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: kcat or python3-confluent-kafka is not installed')
+        print('skipped: kcat or confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([every_sample_starts, a_file_may_have_any_usual_encoding,
                    a_formatted_directory_keeps_its_cluster, what_has_no_effect_is_said_once,

@@ -43,6 +43,6 @@ def only_zero_is_taken_when_asked_for() -> None:
 
 if __name__ == '__main__':
     if not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: python3-confluent-kafka is not installed')
+        print('skipped: confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([any_first_sequence_is_taken, only_zero_is_taken_when_asked_for]))

@@ -53,11 +53,6 @@ def has_module(python, module):
         [python, '-c', f'import {module}'], stderr=subprocess.DEVNULL).returncode == 0
 
 
-def has_node(major):
-    script = f'process.exit(parseInt(process.versions.node) >= {major} ? 0 : 1)'
-    return bool(shutil.which('node')) and subprocess.run(['node', '-e', script]).returncode == 0
-
-
 def chosen(clients, names):
     """The clients with these names; all without names. An unknown name ends the program."""
     known = dict.fromkeys(client.name for client in clients)
@@ -77,7 +72,7 @@ def exit_code(failed, clients):
 
 
 def of_the_distribution():
-    python = sys.executable
+    python = '/usr/bin/python3'
     return [
         Client('librdkafka', [RDKAFKA_CLIENT],
                without(os.path.exists(RDKAFKA_CLIENT), 'librdkafka-dev (rdkafka_client is not built)'),
@@ -121,11 +116,10 @@ def of_the_registries():
         Client('kafkajs', ['node', str(node / 'kafkajs.mjs')],
                without((node / 'node_modules/kafkajs').is_dir(), 'kafkajs from npm'),
                codecs=('none', 'gzip'), reader=[RDKAFKA_CLIENT]),
-        # Its zstd needs a newer Node.js than Debian 12 has.
         Client('platformatic', ['node', str(node / 'platformatic.mjs')],
                without((node / 'node_modules/@platformatic/kafka').is_dir(),
-                       '@platformatic/kafka from npm') or without(has_node(20), 'Node.js 20'),
-               codecs=('none', 'gzip', 'snappy', 'lz4'), reader=[RDKAFKA_CLIENT],
+                       '@platformatic/kafka from npm'),
+               reader=[RDKAFKA_CLIENT],
                # Version 1.35 asks the dead leader again and again, whoever leads now.
                needs_victim=True,
                groups_fault='looks for the coordinator of its group only once'),

@@ -62,6 +62,6 @@ if __name__ == '__main__':
     if main([test for test, found in there.items() if found]):
         sys.exit(1)
     if not all(there.values()):
-        print('skipped, in part or whole: it needs python3-pytest, python3-confluent-kafka, '
+        print('skipped, in part or whole: it needs pytest, confluent-kafka, '
               'librdkafka-dev and curl')
         sys.exit(4)

@@ -15,7 +15,7 @@ from serving import PATIENCE_S, check, eventually
 try:
     import confluent_kafka
 except ImportError:
-    print('skipped: python3-confluent-kafka is needed')
+    print('skipped: confluent-kafka is needed')
     sys.exit(labs.SKIPPED)
 
 LEADER, FOLLOWER = 'leader(orders-0)', 'follower(orders-0)[0]'

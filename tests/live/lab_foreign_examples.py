@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The lab's examples in Java and Go (docs/examples) pass, run as their READMEs say, and the lab's
-report has the lines that those show. It needs Java 17, Maven and Go 1.26. $LOGARIUM names the
+report has the lines that those show. It needs Java 25, Maven and Go 1.27. $LOGARIUM names the
 program."""
 
 import shutil

@@ -12,7 +12,7 @@ from serving import PATIENCE_S
 try:
     import kafka
 except ImportError:
-    print('skipped: python3-kafka is needed')
+    print('skipped: kafka-python is needed')
     sys.exit(labs.SKIPPED)
 
 NONE_FAILED = {'at most': {'failed': 0, 'unknown': 0}}

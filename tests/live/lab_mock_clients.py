@@ -11,7 +11,7 @@ try:
     from confluent_kafka import KafkaError as KafkaError
     from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition, libversion
 except ImportError:
-    print('skipped: python3-confluent-kafka is needed')
+    print('skipped: confluent-kafka is needed')
     sys.exit(SKIPPED)
 
 FIRST = TopicPartition('orders', 0)

@@ -17,7 +17,7 @@ from serving import PATIENCE_S, check, eventually
 try:
     import confluent_kafka
 except ImportError:
-    print('skipped: python3-confluent-kafka is needed')
+    print('skipped: confluent-kafka is needed')
     sys.exit(labs.SKIPPED)
 
 Error = confluent_kafka.KafkaError

@@ -14,5 +14,5 @@ if __name__ == '__main__':
     if languages and not table(languages, Plan()):
         sys.exit(1)
     if len(languages) < len(there):
-        print('skipped, in part or whole: it needs python3-confluent-kafka, kcat and curl')
+        print('skipped, in part or whole: it needs confluent-kafka, kcat and curl')
         sys.exit(4)

@@ -19,7 +19,7 @@ from wire_transactions import WireProducer
 try:
     import confluent_kafka
 except ImportError:
-    print('skipped: python3-confluent-kafka is needed')
+    print('skipped: confluent-kafka is needed')
     sys.exit(labs.SKIPPED)
 
 LEADER = 'leader(orders-0)'

@@ -246,7 +246,7 @@ def a_client_that_made_too_many_partitions_is_refused_by_every_broker() -> None:
 
 if __name__ == '__main__':
     if not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: python3-confluent-kafka is not installed')
+        print('skipped: confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([every_broker_sets_quotas_and_tells_those_that_a_filter_matches,
                    what_is_wrong_is_refused_and_changes_nothing, nobody_has_a_credential,

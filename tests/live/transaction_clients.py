@@ -35,7 +35,7 @@ def clients_in(folder):
 
     franz = folder / 'go/franz'
     return [java('java'), java('java-3'), librdkafka('librdkafka-new', f'{folder}/venv/bin/python'),
-            librdkafka('librdkafka', sys.executable),
+            librdkafka('librdkafka', '/usr/bin/python3'),
             Client('franz-go', [str(franz)], without(franz.exists(), 'franz-go'))]
 
 

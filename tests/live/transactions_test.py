@@ -200,7 +200,7 @@ def released_data_directories_take_transactions():
 
 if __name__ == '__main__':
     if not have_kcat() or not importlib.util.find_spec('confluent_kafka'):
-        print('skipped: kcat or python3-confluent-kafka is not installed')
+        print('skipped: kcat or confluent-kafka is not installed')
         sys.exit(4)
     sys.exit(main([every_version_commits_aborts_and_fences,
                    every_version_lists_describes_and_writes_markers,

@@ -4,7 +4,7 @@
 Opens Quarkus' web console for Kafka on a cluster of `logarium serve` with known data, and makes
 with franz-go's kadm the admin calls that this console lacks. It prints page, step and result, and
 ends with 1 when a result is wrong. Both are put into DIR first if they are not there. DIR also gets
-the logs, and a screenshot after each step in a page. It needs Java 17, Maven, Go, chromium and
+the logs, and a screenshot after each step in a page. It needs Java 25, Maven, Go, chromium and
 chromedriver. $LOGARIUM names the program."""
 
 import contextlib
@@ -23,7 +23,6 @@ from serving import Failure, check, eventually, free_ports, metadata
 from web_console_data import Session, known_data
 
 SOURCES = CLIENTS / 'console'
-MAVEN = '3.9.16'  # Quarkus needs 3.9, and Debian 12 has 3.8.
 PROGRAMS = ('java', 'mvn', 'go', 'chromium', 'chromedriver')
 FIRST_START_S = 600  # It downloads the console's jars.
 SETTINGS = ('group.initial.rebalance.delay.ms=0', 'offsets.topic.num.partitions=3',
@@ -39,11 +38,6 @@ def install(folder):
         subprocess.run(command, cwd=cwd, stdout=sys.stderr, check=True)
 
     (folder / 'src/main/resources').mkdir(parents=True, exist_ok=True)
-    if not (folder / f'apache-maven-{MAVEN}').exists():
-        with tempfile.TemporaryDirectory() as work:
-            run('mvn', '-q', '-B', 'dependency:copy', '-DoutputDirectory=.',
-                f'-Dartifact=org.apache.maven:apache-maven:{MAVEN}:tar.gz:bin', cwd=work)
-            run('tar', 'xzf', f'apache-maven-{MAVEN}-bin.tar.gz', '-C', folder, cwd=work)
     shutil.copy(SOURCES / 'pom.xml', folder)
     shutil.copy(SOURCES / 'application.properties', folder / 'src/main/resources')
     shutil.copytree(SOURCES / 'admin', folder / 'admin', dirs_exist_ok=True)
@@ -54,7 +48,7 @@ def install(folder):
 def quarkus(folder, bootstrap):
     """The console's server; its port."""
     port, = free_ports(1)
-    command = [folder / f'apache-maven-{MAVEN}/bin/mvn', '-B', '-ntp', 'quarkus:dev',
+    command = ['mvn', '-B', '-ntp', 'quarkus:dev',
                '-Ddebug=false', '-Dquarkus.analytics.disabled=true',
                '-DquarkusRegistryClient=false',
                f'-Dquarkus.http.port={port}', f'-Dkafka.bootstrap.servers={bootstrap}']

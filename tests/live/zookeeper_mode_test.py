@@ -22,7 +22,7 @@ try:
     if not have_kcat():
         raise ModuleNotFoundError
 except ModuleNotFoundError:
-    print('skipped: python3-kazoo and kcat are needed')
+    print('skipped: kazoo and kcat are needed')
     sys.exit(labs.SKIPPED)
 
 OWN = ('--metadata', 'zookeeper', '--port', '0')

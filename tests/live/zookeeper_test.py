@@ -17,7 +17,7 @@ try:
     from zookeeper_steps import (ZooKeeper, connect, ensemble_files, exchange, play, retried,
                                  session, word, write_file)
 except ModuleNotFoundError:
-    print('skipped: python3-kazoo is missing')
+    print('skipped: kazoo is missing')
     sys.exit(4)
 
 # Elections take as long as ever, and no limit is near on a slow machine.

@@ -73,6 +73,10 @@ class InFolder(unittest.TestCase):
             done = subprocess.run([PROGRAM, 'run', *more], capture_output=True, check=False)
             self.assertEqual(done.returncode, 3)
         self.assertEqual(json.loads(good.read_text()), PASSES)
+        plain = self.save('plain', PASSES)
+        subprocess.run([PROGRAM, 'sweep', '--seeds', '1', '--junit', plain, self.report],
+                       capture_output=True, check=False)
+        self.assertEqual(json.loads(plain.read_text()), PASSES)
 
     def test_a_group_of_seeds_says_whose_figure_it_shows(self):
         for rate, named in ({'uniform': ['10/s', '90/s']}, True), ('10/s', False):

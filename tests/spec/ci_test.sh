@@ -43,7 +43,7 @@ expect() {
   stub "$work/bin/shellcheck" 'exit "${SHELLCHECK_EXIT:-0}"'
   stub "$work/bin/cmake" 'mkdir -p build/tidy && echo [] >build/tidy/compile_commands.json'
   stub "$work/bin/clang-format-14" 'echo "clang-format version ${FORMAT_VERSION:-14}.0.6"'
-  stub "$work/bin/clang-tidy-14" '[[ $1 != --version ]] || exit 0' 'echo "$4" >>"$CALLS"' \
+  stub "$work/bin/clang-tidy-22" '[[ $1 != --version ]] || exit 0' 'echo "$4" >>"$CALLS"' \
     '[[ -z ${TIDY_HANGS:-} ]] || exec sleep 60' '! grep finding "$4"'
   stub logarium '[[ ${LOGARIUM_INSTALL:-} != only ]] || exit 0' \
     '[[ -z ${LOGARIUM_BUILD_ONLY:-} ]] || exit "${BUILD_EXIT:-0}"' \

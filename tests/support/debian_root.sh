@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154  # variables of the scripts that source this
 # A minimal Debian made with debootstrap, for tests/clean_root.sh and tests/package_root.sh, which source
-# this file and have set `script` (their name), `suite` and `keep`. Sets `top` (a temporary folder) and
+# this file and have set `script` (their name), `source`, `suite` and `keep`. Sets `top` (a temporary folder) and
 # `root` (the Debian in it); both are removed at the end unless `keep` is yes.
 #
 # The chroot gets this machine's resolv.conf, proxy variables, certificates and apt settings, and the
@@ -50,6 +50,16 @@ connect() {
   for file in /etc/apt/apt.conf.d/*; do
     if grep -qE '^[[:space:]]*Acquire::' "$file"; then cp "$file" "$root/etc/apt/apt.conf.d/"; fi
   done
+}
+
+# Gives the root the tools that building needs, with this machine's micromamba.
+add_toolchain() {
+  local installer
+  installer=$(command -v micromamba) || { echo "$script: needs micromamba" >&2 && return 1; }
+  cp "$installer" "$root/usr/local/bin/" && mkdir -p "$root/opt/setup/.ci" &&
+    cp "$source/.ci/toolchain" "$root/opt/setup/.ci/" &&
+    cp "$source/.python-version" "$root/opt/setup/" &&
+    within root HOME=/root SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt /opt/setup/.ci/toolchain
 }
 
 # within USER COMMAND...: in the root, with a bare environment and the variables named in `passed`.

@@ -1,11 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(shop LANGUAGES CXX)
 enable_testing()
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka++)
 add_executable(shop shop.cpp)
-target_compile_features(shop PRIVATE cxx_std_17)
+target_compile_features(shop PRIVATE cxx_std_23)
 target_link_libraries(shop PRIVATE PkgConfig::RDKAFKA)
 
 if(DEFINED ENV{LOGARIUM})

@@ -91,7 +91,7 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
                                                                         : Idle::kNoFollower;
     return false;
   }
-  in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
+  in.hit.nodes = in.hit.to = std::vector{roster.by_id.at(*chosen)};
   const bool prepared = waits && replicas.front() == *chosen;
   std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });
   return (prepared || in.backend.request(workload::reassign(named, replicas), queue)) &&

@@ -11,8 +11,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 
 python() {
   python3 -m venv "$target/venv" &&
-    "$target/venv/bin/pip" install -q confluent-kafka==2.16.2 kafka-python==3.0.13 aiokafka==0.14.0 \
-      python-snappy lz4 zstandard
+    "$target/venv/bin/pip" install -q -r "$here/../../requirements.txt" aiokafka==0.15.0
 }
 
 # java FOLDER VERSION: Kafka's client and tools.
@@ -40,7 +39,7 @@ go_client() {
 node_clients() {
   mkdir -p "$target/node" && cp "$here"/node/*.mjs "$target/node/" &&
     (cd "$target/node" && npm install --no-save --no-audit --no-fund --prefix . \
-      kafkajs@2.2.4 @platformatic/kafka@1.35.0)
+      kafkajs@2.2.4 @platformatic/kafka@2.20.0)
 }
 
 # The build makes this client only together with all tests.
@@ -48,7 +47,7 @@ librdkafka() {
   local flags
   [[ ! -x $(dirname "${LOGARIUM:-.}")/rdkafka_client ]] || return 0
   read -ra flags <<<"$(pkg-config --cflags --libs rdkafka++)"
-  g++ -std=c++20 -O1 "$here/rdkafka_client.cpp" -o "$target/rdkafka_client" "${flags[@]}"
+  g++ -std=c++23 -O1 "$here/rdkafka_client.cpp" -o "$target/rdkafka_client" "${flags[@]}"
 }
 
 install_client() {
@@ -56,8 +55,8 @@ install_client() {
     python | kafka | librdkafka) "$1" ;;
     java) java java 4.1.1 ;;
     java-3) java java-3 3.9.2 ;;
-    franz) go_client franz github.com/twmb/franz-go@v1.22.4 ;;
-    sarama) go_client sarama github.com/IBM/sarama@v1.62.0 ;;
+    franz) go_client franz github.com/twmb/franz-go@v1.22.6 ;;
+    sarama) go_client sarama github.com/IBM/sarama@v1.63.0 ;;
     node) node_clients ;;
     *) echo "NAME is one of: ${all[*]}" && return 1 ;;
   esac

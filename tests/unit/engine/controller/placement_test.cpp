@@ -20,11 +20,9 @@ TEST_CASE("placement: distinct brokers, unfenced leaders, spread over brokers an
       rack_names.insert(rack);
       lab.broker(id, rack);
     }
-    std::int32_t unfenced = brokers;
     for (std::int32_t id = 2; id <= brokers; ++id) {
       if (random.below(4) != 0) continue;
       lab.fence(id);
-      --unfenced;
     }
     const auto factor = static_cast<std::int32_t>(random.between(1, brokers));
     const auto partitions = static_cast<std::int32_t>(random.between(1, 40));

@@ -82,7 +82,7 @@ class Cluster {
   Token produce_batch(std::int32_t broker, protocol::Batch batch, std::int16_t acks);
   Token ask(std::int32_t broker, MessageRef request, std::int16_t version);
   Token fetch(std::int32_t broker, std::int64_t offset, const std::string& rack = {});
-  [[nodiscard]] MessageRef answer(Token token) const;
+  [[nodiscard]] const MessageRef& answer(Token token) const;
   // Error of the only partition of a produce answer; empty without an answer.
   [[nodiscard]] std::optional<protocol::ErrorCode> produced(Token token) const;
   [[nodiscard]] const protocol::FetchResponse::PartitionData& fetched(Token token) const;

@@ -183,9 +183,10 @@ void Cluster::verified(std::int32_t id, std::uint64_t ticket, ErrorCode error) {
   step(id, [&](rpc::Port& port) { broker_of(id).manager->verified(port, ticket, {error}); });
 }
 
-MessageRef Cluster::answer(Token token) const {
+const MessageRef& Cluster::answer(Token token) const {
+  static const MessageRef none;
   const auto at = answers_.find(token);
-  return at == answers_.end() ? nullptr : at->second;
+  return at == answers_.end() ? none : at->second;
 }
 
 std::optional<ErrorCode> Cluster::produced(Token token) const {

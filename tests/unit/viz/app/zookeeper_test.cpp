@@ -86,8 +86,8 @@ TEST_CASE("a paused controller's session runs out when the panel said it would")
   const RunIndex& index = show.viewer.index();
   const ZooKeeperModel& model = show.viewer.shown().zookeeper;
   const std::uint32_t old = nth_event<note::ControllerActive>(index, 1).node;
-  const trace::Event& successor = nth_event<note::ControllerActive>(index, 2);
-  const trace::Event& expiry = nth_event<note::ZooKeeperSessionChanged>(
+  const trace::Event successor = nth_event<note::ControllerActive>(index, 2);
+  const trace::Event expiry = nth_event<note::ZooKeeperSessionChanged>(
       index, 1, [](const auto& n) { return n.change == note::ZooKeeperSessionChange::kExpired; });
   const std::string registration =
       "/brokers/ids/" + std::to_string(index.labels().nodes()[old].id.value());

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A Kafka-compatible cluster with fault injection, as a JUnit 5 extension:
+ * A Kafka-compatible cluster with fault injection, as a JUnit 6 extension:
  *
  * <pre>@RegisterExtension final Lab lab = new Lab("--topic", "orders");</pre>
  *
  * <p>Each test gets a new cluster. With a static field the tests of a class share one, and Spring
  * Boot finds it through spring.kafka.bootstrap-servers. It also works in try-with-resources.
  *
- * <p>Copy this file: it needs Java 17 and JUnit 5. The program is $LOGARIUM, or `logarium` on the
+ * <p>Copy this file: it needs Java 25 and JUnit 6. The program is $LOGARIUM, or `logarium` on the
  * PATH. Arguments are JSON, in which ' is read as ". Whatever the lab refuses, or finds not as
  * expected, is an AssertionError.
  */
