@@ -38,8 +38,9 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
     history().waiter(writing.writer, ref).failed(*writing.unreachable_since, now);
   }
   if (peer.lines.empty()) {
-    peer.started = now;
     timestamps_.connected(client.node);
+    // librdkafka closes its bootstrap connection just before it opens those to the brokers.
+    if (timestamps_.started(client.node) == now || now - peer.left > kLate) peer.started = now;
   }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;

@@ -41,7 +41,8 @@ void ReadDoubts::disconnected(NodeIndex client) {
     if (start.first == client)
       loops_.left_unread(client, timestamps_.started(client), start.second);
   }
-  contacts_.erase(client);
+  if (auto contact = contacts_.extract(client))
+    former_contacts_[client] = {timestamps_.started(client), std::move(contact.mapped())};
   const auto is_own = [client](const auto& one) { return one.first.first == client; };
   std::erase_if(asking_, is_own), std::erase_if(told_, is_own), std::erase_if(leaderless_, is_own);
   for (const history::ReaderId group : std::exchange(joined_[client], {})) closed(client, group);
@@ -175,6 +176,10 @@ void ReadDoubts::add_death(history::ReaderId group, run::Evidence& evidence) con
 void ReadDoubts::requested(NodeIndex client, const Message& request) {
   using enum protocol::ApiKey;
   Contact& own = contacts_[client];
+  // The same process has only closed its bootstrap connection.
+  if (auto former = former_contacts_.extract(client);
+      former && former.mapped().first == timestamps_.started(client))
+    own = std::move(former.mapped().second);
   if (own.known) return;
   const auto api = static_cast<protocol::ApiKey>(request.api_key());
   // A producer or a tool looks for a coordinator, too, and then shows what it is.

@@ -102,6 +102,7 @@ class ReadDoubts {
   const run::Run& run_;
   const WireTimestamps& timestamps_;
   std::map<NodeIndex, Contact> contacts_;
+  std::map<NodeIndex, std::pair<Instant, Contact>> former_contacts_;  // with their process's start
   std::map<history::ReaderId, NodeIndex> first_members_;
   std::map<Member, Polling> polling_;
   std::map<NodeIndex, std::set<history::ReaderId>> joined_;  // since the client connected

@@ -15,11 +15,13 @@ def errors_of_two_records(*arguments: str) -> list[str | None]:
         at = server.ready['bootstrap']
         producer = Producer({'bootstrap.servers': at, 'enable.idempotence': True, 'log_level': 0})
 
+        def note(error, _) -> None:
+            errors.append(error)
+
         def send() -> None:
             logarium(at, 'topics', 'create', 'orders')
             logarium(at, 'consume', 'orders', '--exit-at-end')  # until the partition is served
-            producer.produce('orders', b'x',
-                             on_delivery=lambda error, _: errors.append(error and error.name()))
+            producer.produce('orders', b'x', on_delivery=note)
             producer.flush(60)
 
         send()
@@ -27,8 +29,8 @@ def errors_of_two_records(*arguments: str) -> list[str | None]:
         try:
             send()
         except KafkaException as fatal:
-            errors[1:] = [fatal.args[0].name()]
-    return errors
+            errors[1:] = [fatal.args[0]]
+    return [error and error.name() for error in errors]
 
 
 def any_first_sequence_is_taken() -> None:

@@ -50,7 +50,7 @@ def ctest_finds_the_duplicate():
         run(folder, 'cmake', '-G', 'Ninja', '-S', EXAMPLES / 'ctest', '-B', '.')
         run(folder, 'cmake', '--build', '.')
         output = run(folder, 'ctest', '--verbose')
-    check('0 tests failed out of 2' in output, output)
+    check('100% tests passed out of 2' in output, output)
     check_report('ctest', output)
 
 

@@ -2,6 +2,8 @@
 and the verdict names the cause."""
 
 import contextlib
+import io
+import logging
 import json
 import pathlib
 import socket
@@ -174,7 +176,13 @@ def test_an_expired_certificate_is_refused_until_it_is_rotated():
 def test_a_slow_handshake_outlasts_a_timeout():
     with secured('ssl') as lab:
         fault = lab.fault({'slow handshake': {'target': 'brokers', 'by': '10m'}})
-        Shop(lab, socket_connection_setup_timeout_ms=1000).meets(Error._TRANSPORT, 'SSL_HANDSHAKE')
+        # librdkafka only logs this timeout.
+        log, lines = logging.Logger('shop'), io.StringIO()
+        log.addHandler(logging.StreamHandler(lines))
+        shop = confluent_kafka.Producer(settings(
+            lab, socket_connection_setup_timeout_ms=1000, log_level=7, debug='broker'), logger=log)
+        eventually(lambda: shop.poll(0.05) >= 0
+                   and 'timed out in state SSL_HANDSHAKE' in lines.getvalue(), 'a timeout')
         check(lab.status(fault)['fired'] > 0, lab.status(fault))
         lab.heal()
         same(Shop(lab).place(), None)

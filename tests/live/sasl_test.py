@@ -157,24 +157,13 @@ def is_closed_after(port, data, mechanism=None):
 
 
 def kafka_python_reads(cluster, mechanism):
-    """Debian's version 2.0 sends SaslHandshake version 0, and raw tokens."""
-    try:
-        import kafka
-    except ImportError:
-        return
-
-    class Tokens:
-        def token(self):
-            return unsecured('alice')
-
-    consumer = kafka.KafkaConsumer(
-        bootstrap_servers=cluster.bootstrap, api_version=(2, 5, 0), fetch_max_wait_ms=10,
-        auto_offset_reset='earliest', consumer_timeout_ms=PATIENCE_S * 1000,
-        security_protocol='SASL_PLAINTEXT', sasl_mechanism=mechanism, sasl_plain_username='alice',
-        sasl_plain_password=PASSWORDS.get(mechanism), sasl_oauth_token_provider=Tokens())
-    consumer.assign([kafka.TopicPartition('t', 0)])
-    check(next(consumer).value == b'a', f'kafka-python with {mechanism} read another record')
-    consumer.close()
+    """The current version, and Debian's 2.0, which sends SaslHandshake version 0, and raw tokens."""
+    secret = PASSWORDS.get(mechanism) or unsecured('alice')
+    for python in sys.executable, '/usr/bin/python3':
+        done = subprocess.run(
+            [python, 'tests/live/clients/kafka_python_sasl.py', cluster.bootstrap, mechanism,
+             secret], capture_output=True, text=True, timeout=PATIENCE_S)
+        check(done.stdout == 'a\n', f'{python} with {mechanism}: {done.stdout} {done.stderr}')
 
 
 def each_mechanism_serves_kcat_and_kafka_python():
