@@ -3,8 +3,8 @@ and the verdict names the cause."""
 
 import contextlib
 import io
-import logging
 import json
+import logging
 import pathlib
 import socket
 import ssl
@@ -179,8 +179,8 @@ def test_a_slow_handshake_outlasts_a_timeout():
         # librdkafka only logs this timeout.
         log, lines = logging.Logger('shop'), io.StringIO()
         log.addHandler(logging.StreamHandler(lines))
-        shop = confluent_kafka.Producer(settings(
-            lab, socket_connection_setup_timeout_ms=1000, log_level=7, debug='broker'), logger=log)
+        hasty = settings(lab, socket_connection_setup_timeout_ms=1000, debug='broker')
+        shop = confluent_kafka.Producer(hasty | {'log_level': 7}, logger=log)
         eventually(lambda: shop.poll(0.05) >= 0
                    and 'timed out in state SSL_HANDSHAKE' in lines.getvalue(), 'a timeout')
         check(lab.status(fault)['fired'] > 0, lab.status(fault))

@@ -157,7 +157,7 @@ def is_closed_after(port, data, mechanism=None):
 
 
 def kafka_python_reads(cluster, mechanism):
-    """The current version, and Debian's 2.0, which sends SaslHandshake version 0, and raw tokens."""
+    """The current version, and Debian's 2.0 with its SaslHandshake version 0 and raw tokens."""
     secret = PASSWORDS.get(mechanism) or unsecured('alice')
     for python in sys.executable, '/usr/bin/python3':
         done = subprocess.run(
