@@ -63,7 +63,14 @@ esac'
 echo "sudo $*" >>"$CALLS"
 [[ $1 == -n ]] && exit "${SUDO_ASKS:-0}"
 exec "$@"'
+  fake g++ <<<'#!/bin/bash
+echo "g++ (Debian 1.0.0-1) ${GCC:-16.2.0}"'
+  fake make_venv.sh <<<'#!/bin/bash
+echo "make_venv.sh" | tee -a "$CALLS"
+exit "${VENV:-0}"'
+  mkdir "$home/tests" && mv "$at/bin/make_venv.sh" "$home/tests/"
   fake cmake <<<'#!/bin/bash
+[[ $1 != --version ]] || exec echo "cmake version ${CMAKE:-4.10.0}"
 echo "cmake $* in $PWD" >>"$CALLS"
 echo "noise of cmake"
 build=$CHECKOUT/build/release
@@ -118,6 +125,15 @@ mv "$home" "$home 2" && home="$home 2" && export CHECKOUT=$home && : >"$at/calls
 start run x
 check "a moved checkout is configured afresh" called "--fresh"
 
+new_machine "tools that are too old"
+export MISSING=libfmt-dev
+GCC=12.2.0 start run x
+check "the compiler: 125" equal "$status" 125
+check "both versions are said" said "needs g++ 16 or newer on the PATH; found 12.2"
+CMAKE=4.3.9 start run x
+check "so are those of CMake" said "needs cmake 4.4 or newer on the PATH; found 4.3"
+check "nothing is installed or built" equal "$(<"$at/calls")" ""
+
 new_machine "symbolic link"
 ln -s "$home/logarium" "$at/bin/lg" && ln -s lg "$at/bin/logarium-link"
 launcher=$at/bin/logarium-link start run x
@@ -141,6 +157,7 @@ check "and how" said "running: apt-get install -y --no-install-recommends libfmt
 check "removals are announced" said "REMOVES these packages: libold-dev"
 check "apt-get installs it" called "install -y --no-install-recommends libfmt-dev ccache"
 check "run needs no Catch2" not called "libcatch2"
+check "and no Python" not called make_venv.sh
 check "stdout stays the program's" equal "$out" "$at/elsewhere|run|x|"
 
 boost=libboost-dev
@@ -200,7 +217,7 @@ new_machine "neither root nor sudo"
 export MISSING=libfmt-dev
 rm "$at/bin/sudo"
 mkdir "$at/tools"
-for tool in bash env cat sed awk find readlink mkdir flock touch cp tr grep nproc rm chmod sleep mv; do
+for tool in bash env cat sed awk find readlink mkdir flock touch cp tr grep nproc rm chmod sleep mv sort; do
   ln -s "$(command -v $tool)" "$at/tools/"
 done
 out=$(PATH="$at/bin:$at/tools" FAKE_UID=1000 "$home/logarium" run x 2>"$at/stderr")
@@ -297,6 +314,9 @@ check "everything is built" called "build/release -j"
 check "no target is named" not called "--target"
 check "arguments go to ctest" called "-R log"
 check "stdout is ctest's" equal "$out" "100% tests passed"
+check "the libraries of Python are installed" called make_venv.sh
+VENV=1 start test
+check "if that fails: 125" equal "$status" 125
 CTEST=8 start test
 check "failing tests: 1" equal "$status" 1
 CI=true start test
