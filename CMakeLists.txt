@@ -77,6 +77,14 @@ target_compile_options(logarium_flags INTERFACE
   $<$<AND:$<BOOL:${LOGARIUM_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>
   $<$<NOT:$<OR:$<BOOL:${LOGARIUM_UNITY}>,$<BOOL:$<TARGET_PROPERTY:LOGARIUM_TEST>>>>:-Wnull-dereference>)
 target_compile_definitions(logarium_flags INTERFACE _GLIBCXX_ASSERTIONS)
+# clang and clang-tidy would take the distribution's standard library, which may be too old.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT embedded)
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc
+    COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  target_compile_options(logarium_flags INTERFACE "--gcc-install-dir=${gcc_folder}")
+  target_link_options(logarium_flags INTERFACE "--gcc-install-dir=${gcc_folder}")
+endif()
 if(LOGARIUM_WERROR)
   target_compile_options(logarium_flags INTERFACE -Werror)
 endif()

@@ -70,7 +70,7 @@ echo "make_venv.sh" | tee -a "$CALLS"
 exit "${VENV:-0}"'
   mkdir "$home/tests" && mv "$at/bin/make_venv.sh" "$home/tests/"
   fake cmake <<<'#!/bin/bash
-[[ $1 != --version ]] || exec echo "cmake version ${CMAKE:-4.10.0}"
+[[ $1 != --version ]] || { echo "cmake version ${CMAKE:-4.10.0}" && exit; }
 echo "cmake $* in $PWD" >>"$CALLS"
 echo "noise of cmake"
 build=$CHECKOUT/build/release
