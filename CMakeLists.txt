@@ -76,6 +76,8 @@ target_compile_options(logarium_flags INTERFACE
   $<$<BOOL:$<TARGET_PROPERTY:LOGARIUM_TEST>>:-Wno-missing-field-initializers>
   $<$<AND:$<BOOL:${LOGARIUM_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>
   $<$<NOT:$<OR:$<BOOL:${LOGARIUM_UNITY}>,$<BOOL:$<TARGET_PROPERTY:LOGARIUM_TEST>>>>:-Wnull-dereference>)
+# Catch2's macros use __COUNTER__.
+target_compile_options(logarium_flags INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 target_compile_definitions(logarium_flags INTERFACE _GLIBCXX_ASSERTIONS)
 # clang and clang-tidy would take the distribution's standard library, which may be too old.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT embedded)
