@@ -36,11 +36,10 @@ class Client:
     codecs: tuple = CODECS
     mode: str = 'idempotent'
     reader: list = None  # who reads back, when not the client itself
-    needs_victim: bool = False  # it goes on only when the dead leader is back
     produces: bool = True  # otherwise it is only a member of groups
     joins: bool = True  # knows the command `join`
     newer_groups: bool = False  # it also has the group protocol of KIP-848
-    groups_fault: str = ''  # why it fails the step 'coordinator killed' of group_steps.py
+    groups_fault: str = ''  # why it may fail the step 'coordinator killed' of group_steps.py
     version: str = ''  # where it does not know the command `version`
 
 
@@ -120,9 +119,7 @@ def of_the_registries():
                without((node / 'node_modules/@platformatic/kafka').is_dir(),
                        '@platformatic/kafka from npm'),
                reader=[RDKAFKA_CLIENT],
-               # Version 1.35 asks the dead leader again and again, whoever leads now.
-               needs_victim=True,
-               groups_fault='looks for the coordinator of its group only once'),
+               groups_fault='does not always go on under a new coordinator'),
     ]
 
 
@@ -158,8 +155,6 @@ def through_a_kill(cluster, client, topic, codec):
         victim = cluster.leaders(topic)[0]
         cluster.kill(victim)
         at_kill = len(producer.acknowledged)
-        if client.needs_victim:
-            cluster.restart(victim)
         producer.await_acknowledged(at_kill + PER_CODEC)
         if partitions_of(producer.acknowledged) != {-1}:
             eventually(lambda: 0 in partitions_of(producer.acknowledged[at_kill:]),
@@ -190,11 +185,9 @@ def try_client(cluster, client):
     acknowledged += more
     seen = read_back(reader, cluster, topic, len(acknowledged))
     compare(acknowledged, seen, client.mode == 'idempotent')
-    if not client.needs_victim:
-        cluster.restart(victim)
+    cluster.restart(victim)
     cluster.await_in_sync(topic, PARTITIONS)
-    back = ' and its return' if client.needs_victim else ''
-    return f'{told}; {len(more)} more through the kill of {victim}{back}, '\
+    return f'{told}; {len(more)} more through the kill of {victim}, '\
         f'{len(seen)} read back in all'
 
 
