@@ -40,7 +40,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   if (peer.lines.empty()) {
     timestamps_.connected(client.node);
     // librdkafka closes its bootstrap connection just before it opens those to the brokers.
-    if (timestamps_.started(client.node) == now || now - peer.left > kLate) peer.started = now;
+    if (timestamps_.started(client.node) == now || now - peer.started > kLate) peer.started = now;
   }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;

@@ -84,6 +84,23 @@ def test_a_producer_for_each_request_with_its_own_id(wrote_before):
             same(lab.judge(expect=limits)['verdict'], result)
 
 
+def test_producers_that_follow_each_other_at_once_count_once_each():
+    with Lab() as lab:
+        same(send(lab), None)
+        follower = next(port for broker, port in lab.ports.items() if broker != lab.leader())
+        lab.fault({'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
+        for _ in range(LIVES):
+            shop = confluent_kafka.Producer(config(
+                lab, 'job', bootstrap_servers=f'127.0.0.1:{follower}', message_timeout_ms=800))
+            shop.list_topics('orders')
+            shop.produce('orders', 'goods')
+            same(shop.flush(PATIENCE_S), 0)
+            del shop
+            time.sleep(0.1)
+        for most, result in (LIVES - 1, 'inconclusive'), (LIVES, 'pass'):
+            same(lab.judge(expect={'at most': {'failed': most}})['verdict'], result)
+
+
 def test_a_consumer_that_a_watchdog_restarts():
     with Lab() as lab:
         place(lab, range(3))
