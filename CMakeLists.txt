@@ -147,6 +147,11 @@ target_compile_options(logarium_flags INTERFACE
   "$<${gcc_release}:-fno-schedule-insns2;-fno-tree-pta;-fno-gcse;-fno-ipa-icf>")
 set(cold_passes -fno-thread-jumps -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-ipa-modref
   -fno-dse -fno-forward-propagate -fno-inline-functions-called-once)
+# The steady path is long and runs little code twice, so calls cost more than g++ expects.
+set(hot_inlining inline-unit-growth=200 max-inline-insns-auto=40 max-inline-insns-single=120
+  early-inlining-insns=14)
+list(TRANSFORM hot_inlining PREPEND --param=)
+set(HOT_code "$<${gcc_release}:${hot_inlining}>")
 set(COLD_code $<$<CONFIG:Release>:-O1> "$<${gcc_release}:${cold_passes}>")
 set(RARE_code $<$<CONFIG:Release>:-Og>)
 
@@ -272,7 +277,8 @@ logarium_folder(engine/zookeeper WITH cold_engine LINKS engine_protocol)
 logarium_folder(engine/zk_mode WITH cold_engine LINKS engine_controller engine_zookeeper
   PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(engine/server WITH cold_broker LINKS engine_controller engine_replica
-  engine_group engine_txn engine_client engine_zk_mode)
+  engine_group engine_txn engine_client engine_zk_mode
+  HOT hot_engine kraft_plane process process_requests server_node)
 logarium_folder(engine/runtime LINKS engine_server engine_client)
 logarium_folder(sim/archive WITH hot_sim LINKS engine_base PRIVATE PkgConfig::LZ4)
 logarium_folder(sim/workload WITH cold_sim LINKS engine_client sim_archive
