@@ -18,8 +18,8 @@ class Message {
 
   virtual ~Message() = default;
   // Kafka's api_key, or one of protocol/zookeeper_api.hpp.
-  [[nodiscard]] virtual std::int16_t api_key() const = 0;
-  [[nodiscard]] virtual Direction direction() const = 0;
+  [[nodiscard]] std::int16_t api_key() const { return api_key_; }
+  [[nodiscard]] Direction direction() const { return direction_; }
   // Hash of the fields that this version carries; equal for a typed message and for one that
   // went through bytes. Batches enter by identity (header and CRC), not byte by byte.
   [[nodiscard]] virtual std::uint64_t hash(std::int16_t version) const = 0;
@@ -30,6 +30,13 @@ class Message {
   // Kafka's throttle_time_ms: for so long the server takes no more requests from the connection
   // (KIP-219). 0 in a message without that field.
   [[nodiscard]] virtual std::int32_t throttle_ms() const { return 0; }
+
+ protected:
+  Message(std::int16_t api_key, Direction direction) : api_key_(api_key), direction_(direction) {}
+
+ private:
+  std::int16_t api_key_;
+  Direction direction_;
 };
 
 using MessageRef = std::shared_ptr<const Message>;

@@ -33,6 +33,9 @@ class WireMessage : public Message {
   virtual void fill(FieldVisitor& visitor, std::int16_t version) = 0;
   // A copy with this throttle_time_ms, if the message has that field.
   [[nodiscard]] virtual MessageRef with_throttle_ms(std::int32_t time_ms) const = 0;
+
+ protected:
+  using Message::Message;
 };
 
 // Base of the message T. Its members are defined in codec/wire.hpp and instantiated in the .cpp of
@@ -42,8 +45,8 @@ struct Wire : WireMessage {
   static constexpr ApiKey kApiKey = key;
   static constexpr Message::Direction kDirection = way;
 
-  [[nodiscard]] std::int16_t api_key() const final { return static_cast<std::int16_t>(key); }
-  [[nodiscard]] Message::Direction direction() const final { return way; }
+  Wire() : WireMessage(static_cast<std::int16_t>(key), way) {}
+
   [[nodiscard]] std::uint64_t hash(std::int16_t version) const final;
   [[nodiscard]] std::size_t encoded_size(std::int16_t version) const final;
   void encode(std::vector<std::byte>& out, std::int16_t version) const final;

@@ -66,6 +66,9 @@ enum class ZooKeeperApi : std::int16_t {
 class ZooKeeperMessage : public Message {
  public:
   [[nodiscard]] virtual std::string json() const = 0;
+
+ protected:
+  using Message::Message;
 };
 
 }  // namespace logarium::protocol

@@ -158,9 +158,8 @@ struct ContentJson {
 }  // namespace
 
 Packet::Packet(Content content, Direction direction, Bytes bytes)
-    : content_(std::move(content)),
-      api_(std::visit(ApiOfContent{}, content_)),
-      direction_(direction),
+    : ZooKeeperMessage(static_cast<std::int16_t>(std::visit(ApiOfContent{}, content)), direction),
+      content_(std::move(content)),
       bytes_(std::move(bytes)) {}
 
 std::uint64_t Packet::hash(std::int16_t /*version*/) const { return hash_bytes(bytes_.view()); }

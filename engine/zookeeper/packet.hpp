@@ -77,8 +77,6 @@ class Packet final : public protocol::ZooKeeperMessage {
   }
   [[nodiscard]] const Bytes& bytes() const { return bytes_; }
 
-  [[nodiscard]] std::int16_t api_key() const override { return static_cast<std::int16_t>(api_); }
-  [[nodiscard]] Direction direction() const override { return direction_; }
   [[nodiscard]] std::uint64_t hash(std::int16_t version) const override;
   [[nodiscard]] std::size_t encoded_size(std::int16_t) const override { return bytes_.size(); }
   void encode(std::vector<std::byte>& out, std::int16_t version) const override;
@@ -86,8 +84,6 @@ class Packet final : public protocol::ZooKeeperMessage {
 
  private:
   Content content_;
-  Api api_;
-  Direction direction_;
   Bytes bytes_;
 };
 

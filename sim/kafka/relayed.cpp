@@ -16,9 +16,8 @@ constexpr std::int16_t kOpaqueKey = 9999;  // no API has it
 
 class Opaque final : public Message {
  public:
-  Opaque(Bytes bytes, Direction direction) : bytes_(std::move(bytes)), direction_(direction) {}
-  [[nodiscard]] std::int16_t api_key() const override { return kOpaqueKey; }
-  [[nodiscard]] Direction direction() const override { return direction_; }
+  Opaque(Bytes bytes, Direction direction)
+      : Message(kOpaqueKey, direction), bytes_(std::move(bytes)) {}
   [[nodiscard]] std::uint64_t hash(std::int16_t) const override { return bytes_.size(); }
   [[nodiscard]] std::size_t encoded_size(std::int16_t) const override { return bytes_.size(); }
   void encode(std::vector<std::byte>& out, std::int16_t) const override {
@@ -27,7 +26,6 @@ class Opaque final : public Message {
 
  private:
   Bytes bytes_;
-  Direction direction_;
 };
 
 // It rides along as the deleter of the message's handle.

@@ -14,8 +14,7 @@ namespace {
 
 class Ball : public Message {
  public:
-  [[nodiscard]] std::int16_t api_key() const override { return 0; }
-  [[nodiscard]] Direction direction() const override { return Direction::kRequest; }
+  Ball() : Message(0, Direction::kRequest) {}
   [[nodiscard]] std::uint64_t hash(std::int16_t) const override { return 42; }
   [[nodiscard]] std::size_t encoded_size(std::int16_t) const override { return 0; }
   void encode(std::vector<std::byte>&, std::int16_t) const override {}

@@ -21,10 +21,8 @@ namespace logarium::world::test {
 class Text : public Message {
  public:
   explicit Text(std::string value, std::int16_t key = 0, Direction way = Direction::kRequest)
-      : value_(std::move(value)), key_(key), way_(way) {}
+      : Message(key, way), value_(std::move(value)) {}
   [[nodiscard]] const std::string& value() const { return value_; }
-  [[nodiscard]] std::int16_t api_key() const override { return key_; }
-  [[nodiscard]] Direction direction() const override { return way_; }
   [[nodiscard]] std::uint64_t hash(std::int16_t version) const override {
     return fold(hash_text(value_), static_cast<std::uint64_t>(version));
   }
@@ -36,8 +34,6 @@ class Text : public Message {
 
  private:
   std::string value_;
-  std::int16_t key_;
-  Direction way_;
 };
 
 inline Frame text_frame(std::string value, std::int16_t key = 0) {
