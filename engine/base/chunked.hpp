@@ -24,13 +24,12 @@ class ChunkedVector {
     const std::size_t at = begin_ + i;
     const std::size_t chunk = at / kChunk;
     // i < size() says it all: the library need not check the chunks' own sizes again.
-    const std::vector<T>& holder = chunk < full_.size() ? *full_.data()[chunk] : tail_;
-    return holder.data()[at % kChunk];
+    return (chunk < full_.size() ? full_.data()[chunk].get() : tail_.data())[at % kChunk];
   }
   [[nodiscard]] const T& front() const { return (*this)[0]; }
   [[nodiscard]] const T& back() const {
     ENSURE(!empty());
-    return tail_.empty() ? full_.back()->back() : tail_.back();
+    return tail_.empty() ? full_.back().get()[kChunk - 1] : tail_.back();
   }
 
   void push_back(T value) {
@@ -38,10 +37,7 @@ class ChunkedVector {
     if (tail_.capacity() == 0 && !full_.empty()) tail_.reserve(kChunk);
     tail_.push_back(std::move(value));
     ++end_;
-    if (tail_.size() == kChunk) {
-      full_.push_back(std::make_shared<const std::vector<T>>(std::move(tail_)));
-      tail_ = {};
-    }
+    if (tail_.size() == kChunk) full_.push_back(share(std::exchange(tail_, {})));
   }
   // Replaces an element; copies its chunk when that is shared or full.
   void replace(std::size_t i, T value) {
@@ -52,9 +48,9 @@ class ChunkedVector {
       tail_[at % kChunk] = std::move(value);
       return;
     }
-    auto copy = std::make_shared<std::vector<T>>(*full_[chunk]);
-    (*copy)[at % kChunk] = std::move(value);
-    full_[chunk] = std::move(copy);
+    std::vector<T> copy(full_[chunk].get(), full_[chunk].get() + kChunk);
+    copy[at % kChunk] = std::move(value);
+    full_[chunk] = share(std::move(copy));
   }
   // Cuts the end so that n elements remain. REQUIRES: n <= size().
   void truncate(std::size_t n) {
@@ -62,8 +58,7 @@ class ChunkedVector {
     const std::size_t end = begin_ + n;
     const std::size_t keep_full = end / kChunk;
     if (keep_full < full_.size()) {
-      const auto& chunk = *full_[keep_full];
-      tail_.assign(chunk.begin(), chunk.begin() + static_cast<std::ptrdiff_t>(end % kChunk));
+      tail_.assign(full_[keep_full].get(), full_[keep_full].get() + end % kChunk);
       full_.resize(keep_full);
     } else {
       tail_.erase(tail_.begin() + static_cast<std::ptrdiff_t>(end % kChunk), tail_.end());
@@ -112,8 +107,15 @@ class ChunkedVector {
   [[nodiscard]] Iterator end() const { return {this, size()}; }
 
  private:
+  using Chunk = std::shared_ptr<const T>;  // points to the first of kChunk elements
+
+  [[gnu::noinline]] static Chunk share(std::vector<T> elements) {
+    const auto owner = std::make_shared<const std::vector<T>>(std::move(elements));
+    return {owner, owner->data()};
+  }
+
   // Element i lies at index begin_ + i of the chunks full_[0], full_[1], ..., tail_.
-  std::vector<std::shared_ptr<const std::vector<T>>> full_;
+  std::vector<Chunk> full_;
   std::vector<T> tail_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;

@@ -42,7 +42,8 @@ struct Name {
 };
 
 [[nodiscard]] std::string_view enlist(std::string_view name) noexcept;
-void reach(std::string_view name);
+// Cold, so that the compiler moves marked code out of the steady path.
+[[gnu::cold]] void reach(std::string_view name);
 
 // Initialised before main(), so that all_marks() knows a mark that is never reached.
 template <Name kName>

@@ -12,6 +12,7 @@ bool Timers::before(const Key& a, const Key& b) {
 void Timers::place(std::uint32_t heap_index, Key key) {
   heap_[heap_index] = key;
   slots_[key.slot].heap_index = heap_index;
+  if (heap_index == 0) next_ = key.when;
 }
 
 void Timers::sift_up(std::uint32_t heap_index, Key key) {
@@ -47,6 +48,7 @@ TimerHandle Timers::arm(Instant when, Cookie cookie) {
     free_.pop_back();
   }
   slots_[slot].cookie = cookie;
+  slots_[slot].when = when;
   heap_.push_back({});
   sift_up(static_cast<std::uint32_t>(heap_.size() - 1), {when, next_order_++, slot});
   return {slot, slots_[slot].generation};
@@ -59,6 +61,7 @@ void Timers::rearm(TimerHandle& handle, Instant when, Cookie cookie) {
   }
   Slot& slot = slots_[handle.index];
   slot.cookie = cookie;
+  slot.when = when;
   const std::uint32_t at = slot.heap_index;
   const Key old = heap_[at];
   const Key key{when, next_order_++, handle.index};
@@ -76,6 +79,7 @@ void Timers::remove_at(std::uint32_t heap_index) {
   free_.push_back(heap_[heap_index].slot);
   const Key last = heap_.back();
   heap_.pop_back();
+  if (heap_.empty()) next_ = kNever;
   if (heap_index == heap_.size()) return;
   const bool up = heap_index > 0 && before(last, heap_[(heap_index - 1) / 2]);
   if (up) {

@@ -33,10 +33,10 @@ class Timers {
   }
   // When the handle's timer fires; kNever when it is not armed.
   [[nodiscard]] Instant deadline(TimerHandle handle) const {
-    return armed(handle) ? heap_[slots_[handle.index].heap_index].when : kNever;
+    return armed(handle) ? slots_[handle.index].when : kNever;
   }
 
-  [[nodiscard]] Instant next_deadline() const { return heap_.empty() ? kNever : heap_[0].when; }
+  [[nodiscard]] Instant next_deadline() const { return next_; }
   [[nodiscard]] bool due(Instant now) const { return next_deadline() <= now; }
   // Removes the earliest timer and returns its cookie. REQUIRES: next_deadline() != kNever.
   Cookie fire();
@@ -51,6 +51,7 @@ class Timers {
   };
   struct Slot {
     Cookie cookie;
+    Instant when;  // as in its key
     std::uint32_t generation = 0;
     std::uint32_t heap_index = kFree;
   };
@@ -62,6 +63,7 @@ class Timers {
   void sift_down(std::uint32_t heap_index, Key key);
   void remove_at(std::uint32_t heap_index);
 
+  Instant next_ = kNever;  // of the first key; hosts ask after every step
   std::vector<Key> heap_;
   std::vector<Slot> slots_;
   std::vector<std::uint32_t> free_;

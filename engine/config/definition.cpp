@@ -1,6 +1,7 @@
 #include "engine/config/definition.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/config/row.hpp"
@@ -93,7 +94,8 @@ Error wrong_value(std::string_view name, std::string_view value, std::string_vie
 }
 
 void PropertyReader::visit(const KafkaConfig& row, ConfigMember member) {
-  const std::string& name = *names_.emplace(row.name_as(kind_)).first;
+  if (properties_.empty()) return;
+  const std::string& name = names_.emplace_back(row.name_as(kind_));
   const auto given = properties_.find(name);
   if (given == properties_.end()) return;
   const std::string allowed = read_member(row, member, given->second);
@@ -108,9 +110,10 @@ Result<> PropertyReader::finish_known() const {
 Result<> PropertyReader::finish() const {
   if (error_) return *error_;
   for (const auto& [name, value] : properties_) {
-    if (names_.contains(name)) continue;
+    if (std::ranges::contains(names_, name)) continue;
+    const std::set<std::string> sorted(names_.begin(), names_.end());
     const std::string nearest =
-        nearest_name(name, std::vector<std::string>(names_.begin(), names_.end()));
+        nearest_name(name, std::vector<std::string>(sorted.begin(), sorted.end()));
     std::string message = "there is no config " + name;
     if (!nearest.empty()) message += "; the nearest is " + nearest;
     return Error{message};

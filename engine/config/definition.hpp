@@ -80,7 +80,7 @@ class PropertyReader final : public FieldVisitor {
       : properties_(properties), kind_(kind) {}
   void visit(const KafkaConfig& row, ConfigMember member) override;
   // A name that no row has and that is no mistake.
-  void know(std::string_view name) { names_.emplace(name); }
+  void know(std::string_view name) { names_.emplace_back(name); }
   [[nodiscard]] Result<> finish() const;
   // Like finish(), but names that no row has are passed over.
   [[nodiscard]] Result<> finish_known() const;
@@ -88,7 +88,7 @@ class PropertyReader final : public FieldVisitor {
  private:
   const Properties& properties_;
   NameKind kind_;
-  std::set<std::string, std::less<>> names_;
+  std::vector<std::string> names_;
   std::optional<Error> error_;
 };
 

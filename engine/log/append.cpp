@@ -47,8 +47,10 @@ void Log::prefetch_for_append(ProducerId producer) const {
   if (segments_.empty()) return;
   prefetch(segments_.active());
   if (!epochs_.entries().empty()) prefetch(epochs_.entries().back());
-  if (!tail_.empty()) {
-    prefetch(tail_.entries().front());
+  if (tail_.entries().size() > 1) {
+    // Eviction reads the entry that it drops, and the one that it keeps.
+    prefetch(tail_.entries()[0]);
+    prefetch(tail_.entries()[1]);
     prefetch(tail_.entries().back());
   }
   const auto& producers = producers_.producers();

@@ -86,7 +86,6 @@ bool Readers::take(Waiting& waiting, const ReadScope& scope,
       if (waiting.found) return true;
       continue;
     }
-    if (batch.next_offset() <= waiting.request.from) continue;
     if (batch.next_offset() > waiting.request.limit) {
       waiting.damaged = batch.next_offset() > scope.log_end;
       return true;
@@ -127,7 +126,8 @@ void Readers::on_io(StepContext& ctx, const ReadScope& scope, const IoDone& done
   if (it->generation != scope.generation) return finish(index, ReadStatus::kStale, events);
   const std::vector<Scanner::Found> found =
       it->kind == Kind::kRead
-          ? it->scanner.feed(done.data, std::max(it->request.from, it->request.limit))
+          ? it->scanner.feed(done.data,
+                             {it->request.from, std::max(it->request.from, it->request.limit)})
           : it->scanner.feed(done.data);
   const bool satisfied = take(*it, scope, found);
   const bool ended =

@@ -38,7 +38,7 @@ bool Scanner::plausible(const protocol::BatchHeader& header) const {
   return relative >= next_relative_ && relative <= INT32_MAX - header.last_offset_delta;
 }
 
-std::vector<Scanner::Found> Scanner::feed(const Bytes& data, Offset limit) {
+std::vector<Scanner::Found> Scanner::feed(const Bytes& data, Wanted wanted) {
   std::vector<Found> found;
   const auto read = static_cast<std::int64_t>(data.size());
   // The file is shorter than it was said to be: what is missing is damage.
@@ -62,18 +62,21 @@ std::vector<Scanner::Found> Scanner::feed(const Bytes& data, Offset limit) {
       want_ = size;
       break;
     }
-    const std::size_t header = protocol::kBatchHeaderBytes;
-    protocol::Batch batch(parsed.value().header,
-                          data.slice(at + header, static_cast<std::size_t>(size) - header));
-    if (crc_ == Crc::kVerify && !batch.crc_matches()) {
-      damaged_ = true;
-      break;
+    const Offset next = parsed.value().header.next_offset();
+    if (next > wanted.from) {
+      const std::size_t header = protocol::kBatchHeaderBytes;
+      protocol::Batch batch(parsed.value().header,
+                            data.slice(at + header, static_cast<std::size_t>(size) - header));
+      if (crc_ == Crc::kVerify && !batch.crc_matches()) {
+        damaged_ = true;
+        break;
+      }
+      found.push_back({std::move(batch), position_});
     }
-    next_relative_ = batch.next_offset() - base_;
-    found.push_back({std::move(batch), position_});
+    next_relative_ = next - base_;
     position_ += size;
     at += static_cast<std::size_t>(size);
-    if (found.back().batch.next_offset() > limit) break;
+    if (next > wanted.limit) break;
   }
   if (cut_short && want_ == 0) damaged_ = true;
   if (read == 0) damaged_ = true;

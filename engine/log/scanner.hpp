@@ -32,9 +32,13 @@ class Scanner {
   [[nodiscard]] Offset segment_base() const { return base_; }
   // REQUIRES: !finished(). One read at a time.
   [[nodiscard]] FileOp next_read(Cookie cookie);
-  // The whole batches in what was read, in order; they share its storage. It stops after the first
-  // one that reaches beyond `limit`.
-  [[nodiscard]] std::vector<Found> feed(const Bytes& data, Offset limit = Offset(INT64_MAX));
+  // The whole batches in what was read, in order; they share its storage. It leaves out those that
+  // end at or before `from`, and stops after the first one that reaches beyond `limit`.
+  struct Wanted {
+    Offset from, limit;
+  };
+  [[nodiscard]] std::vector<Found> feed(const Bytes& data,
+                                        Wanted wanted = {Offset(-1), Offset(INT64_MAX)});
   void describe(StateVisitor& v) const;
 
  private:

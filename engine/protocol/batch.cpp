@@ -131,13 +131,17 @@ Batch Batch::compact() const {
 Batch Batch::without_payload(std::uint64_t content) const {
   Batch same = *this;
   same.payload_ = {};
+  same.known_crc_ = {};
   same.content_ = content;
   return same;
 }
 
 std::uint32_t Batch::computed_crc() const {
   const auto head = encoded_header();
-  return crc32c_extend(crc32c(ByteView(head).subspan(kAttributesAt)), payload_.view());
+  const std::uint32_t of_header = crc32c(ByteView(head).subspan(kAttributesAt));
+  if (known_crc_.of_batch == 0 || known_crc_.of_header != of_header)
+    known_crc_ = {of_header, crc32c_extend(of_header, payload_.view())};
+  return known_crc_.of_batch;
 }
 
 FileBytes Batch::to_file() const {

@@ -44,6 +44,7 @@ struct BatchHeader {
   Sequence base_sequence = kNoSequence;
   std::int32_t record_count = 0;
 
+  [[nodiscard]] Offset next_offset() const { return base_offset + (last_offset_delta + 1LL); }
   bool operator==(const BatchHeader&) const = default;
 };
 
@@ -78,7 +79,6 @@ class Batch : public BatchHeader {
   [[nodiscard]] std::uint64_t identity() const;
 
   [[nodiscard]] Offset last_offset() const { return base_offset + last_offset_delta; }
-  [[nodiscard]] Offset next_offset() const { return base_offset + (last_offset_delta + 1LL); }
   // The sequence of the last record; sequences wrap from 2^31-1 to 0.
   [[nodiscard]] Sequence last_sequence() const;
   [[nodiscard]] std::size_t size_bytes() const {
@@ -117,7 +117,8 @@ class Batch : public BatchHeader {
   // The header alone, with that as its content().
   [[nodiscard]] Batch without_payload(std::uint64_t content) const;
 
-  // CRC-32C over attributes to the last record. O(payload).
+  // CRC-32C over attributes to the last record. O(payload), unless this batch or the one that it
+  // was copied from has computed it with the same header fields.
   [[nodiscard]] std::uint32_t computed_crc() const;
   [[nodiscard]] bool crc_matches() const { return crc == computed_crc(); }
 
@@ -141,7 +142,13 @@ class Batch : public BatchHeader {
   // Writes kBatchHeaderBytes.
   void store_header(std::byte* to) const;
 
+  // The payload never changes, so its part of the CRC depends only on the CRC of the header.
+  struct KnownCrc {
+    std::uint32_t of_header = 0, of_batch = 0;  // of_batch is 0 until it is computed
+  };
+
   bool readable_ = true;
+  mutable KnownCrc known_crc_;
   Bytes payload_;
   mutable std::uint64_t content_ = 0;  // 0 until it is computed
 };

@@ -15,13 +15,6 @@ constexpr auto kApiVersionsKey = static_cast<std::int16_t>(ApiKey::kApiVersions)
 
 }  // namespace
 
-std::optional<std::int16_t> Versions::pick(std::int16_t api_key) const {
-  if (api_key < 0 || static_cast<std::size_t>(api_key) >= kApis) return std::nullopt;
-  const std::int16_t version = picked_[static_cast<std::size_t>(api_key)];
-  if (version == kNone) return std::nullopt;
-  return version;
-}
-
 void Versions::set(std::int16_t api_key, std::int16_t version) {
   if (api_key < 0 || static_cast<std::size_t>(api_key) >= kApis) return;
   picked_[static_cast<std::size_t>(api_key)] = version;

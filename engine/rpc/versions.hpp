@@ -19,7 +19,11 @@ class Versions {
 
   Versions() { picked_.fill(kNone); }
   // Empty when there is no common version.
-  [[nodiscard]] std::optional<std::int16_t> pick(std::int16_t api_key) const;
+  [[nodiscard]] std::optional<std::int16_t> pick(std::int16_t api_key) const {
+    if (api_key < 0 || static_cast<std::size_t>(api_key) >= kApis) return std::nullopt;
+    const std::int16_t version = picked_[static_cast<std::size_t>(api_key)];
+    return version == kNone ? std::nullopt : std::optional(version);
+  }
   void set(std::int16_t api_key, std::int16_t version);
   // The peer's finalized feature transaction.version (KIP-890); 0 when it names none.
   [[nodiscard]] std::int16_t transaction_version() const { return transaction_version_; }

@@ -35,14 +35,15 @@ class Findings {
   static constexpr std::size_t kViolationsMax = 100;
   static constexpr std::size_t kExplainedMax = 1000;
 
-  void violation(Violation violation);
+  [[gnu::cold]] void violation(Violation violation);
   void explained(ExplainedLoss loss);
   // Counts checks of a property, whatever their result. Once inlined, the slot is a constant.
   [[gnu::always_inline]] void checked(const Property& property, std::uint64_t count = 1) {
     checks_[slot_of(property)] += count;
   }
   // Counts a check that the excuse sets aside. False, and nothing is counted, without an excuse.
-  bool excuse(const Property& property, std::optional<Excuse> excuse, const Scope& scope);
+  [[gnu::cold]] bool excuse(const Property& property, std::optional<Excuse> excuse,
+                            const Scope& scope);
   [[nodiscard]] std::uint64_t checks_of(const Property& property) const {
     return checks_[slot_of(property)];
   }

@@ -25,9 +25,12 @@ std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const 
       files.find(log::file_path(log.identity().directory, segment.base, log::kLogSuffix));
   if (inode == world::FileSystem::kNone) return std::nullopt;
   const world::File& file = files.file(inode);
-  for (std::int64_t at = segment.position_before(base); auto batch = batch_at(file, at);) {
-    if (batch->base_offset >= base) return batch->crc_matches() ? batch : std::nullopt;
-    at += static_cast<std::int64_t>(batch->size_bytes());
+  for (std::int64_t at = segment.position_before(base); auto head = header_at(file, at);) {
+    if (head->header.base_offset >= base) {
+      const std::optional<protocol::Batch> batch = batch_at(file, at);
+      return batch && batch->crc_matches() ? batch : std::nullopt;
+    }
+    at += static_cast<std::int64_t>(head->batch_bytes);
   }
   return std::nullopt;
 }

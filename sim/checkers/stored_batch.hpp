@@ -1,8 +1,10 @@
 #pragma once
 // The logs of running brokers, and the batches on their simulated disks.
 
+#include <array>
 #include <functional>
 #include <optional>
+#include <utility>
 
 #include "engine/protocol/batch.hpp"
 #include "sim/checkers/cluster_state.hpp"
@@ -47,15 +49,25 @@ namespace logarium::checkers {
 [[nodiscard]] bool read_log(const world::FileSystem& files, const log::Log& log, Offset from,
                             Offset to, const std::function<bool(const protocol::Batch&)>& take);
 
-// The batch at a position of a segment file. Empty when it is not whole there.
+// The header of the batch at a position of a segment file. Empty when the batch is not whole there.
+template <class File>
+[[nodiscard]] std::optional<protocol::ParsedHeader> header_at(const File& file, std::int64_t at) {
+  std::array<std::byte, protocol::kBatchHeaderBytes> bytes;
+  if (at + std::ssize(bytes) > file.size()) return std::nullopt;
+  file.copy(at, bytes);
+  const auto head = protocol::parse_batch_header(bytes);
+  if (!head || std::cmp_greater(head.value().batch_bytes, file.size() - at)) return std::nullopt;
+  return head.value();
+}
+
+// The same with its records.
 template <class File>
 [[nodiscard]] std::optional<protocol::Batch> batch_at(const File& file, std::int64_t at) {
   constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
-  if (at + kHeader > file.size()) return std::nullopt;
-  const auto head = protocol::parse_batch_header(file.read(at, kHeader).view());
-  const auto size = head ? static_cast<std::int64_t>(head.value().batch_bytes) : 0;
-  if (!head || at + size > file.size()) return std::nullopt;
-  return protocol::Batch(head.value().header, file.read(at + kHeader, size - kHeader));
+  const std::optional<protocol::ParsedHeader> head = header_at(file, at);
+  if (!head) return std::nullopt;
+  const auto size = static_cast<std::int64_t>(head->batch_bytes);
+  return protocol::Batch(head->header, file.read(at + kHeader, size - kHeader));
 }
 
 // Calls `take` with each whole batch of a segment file. It holds only a part of the file at a time.

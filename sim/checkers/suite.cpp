@@ -31,6 +31,17 @@ void learn_group_id(ClusterState& state, const Message& message) {
   if (protocol::is<Request>(message)) state.mention_group(protocol::as<Request>(message).group_id);
 }
 
+// Both are ascending.
+void add_places(std::vector<std::size_t>& places, const std::vector<std::size_t>& more) {
+  for (const std::size_t i : more) {
+    if (places.empty() || places.back() < i) {
+      places.push_back(i);
+    } else if (const auto at = std::ranges::lower_bound(places, i); *at != i) {
+      places.insert(at, i);
+    }
+  }
+}
+
 }  // namespace
 
 Suite::Suite() : Suite(all_checkers()) {}
@@ -40,8 +51,8 @@ Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers) : checkers_(std::mo
   for (std::size_t i = 0; i < checkers_.size(); ++i) {
     const auto add_to = [&](Interests::OfNote& wanted_by) {
       wanted_by.checkers.push_back(i);
-      if (checkers_[i]->judges_whole_events() || checkers_[i]->looks_at_nodes())
-        wanted_by.finishing.push_back(i);
+      if (checkers_[i]->judges_whole_events()) wanted_by.judging.push_back(i);
+      if (checkers_[i]->looks_at_nodes()) wanted_by.looking.push_back(i);
     };
     if (checkers_[i]->watches_group_steps()) index->group_steps.push_back(i);
     if (checkers_[i]->watches_servers()) index->servers.push_back(i);
@@ -294,7 +305,8 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
       return gone || learn_promise(world, event.node, topic);
     });
   };
-  finishing_.clear();
+  judging_.clear();
+  looking_.clear();
   // A controller may elect by a new config before any broker has read it.
   if (state_.has_zookeeper() && state_.node(event.node).controls()) {
     learn_changed_promises(world, event.node);
@@ -328,16 +340,14 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
         (told_by_follower(note) ? interests_->in_followers : interests_->all)[note.index()];
     for (const std::size_t i : wanted_by.checkers)
       checkers_[i]->on_note(state_, at, note, findings_);
-    for (const std::size_t i : wanted_by.finishing) {
-      const auto place = std::ranges::lower_bound(finishing_, i);
-      if (place == finishing_.end() || *place != i) finishing_.insert(place, i);
-    }
+    add_places(judging_, wanted_by.judging);
+    add_places(looking_, wanted_by.looking);
     if (kOfPromises.has(note.index())) hear_of_promises(world, event.node, note);
   }
   // A topic's partitions are told of after the topic.
   if (!promises_due_.empty()) learn_due();
-  for (const std::size_t i : finishing_) checkers_[i]->after_event(state_, at, findings_);
-  for (const std::size_t i : finishing_) checkers_[i]->look(state_, world, at, findings_);
+  for (const std::size_t i : judging_) checkers_[i]->after_event(state_, at, findings_);
+  for (const std::size_t i : looking_) checkers_[i]->look(state_, world, at, findings_);
 }
 
 void Suite::check_fully(const world::World& world, const Moment& moment) {

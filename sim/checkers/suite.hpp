@@ -68,13 +68,13 @@ class Suite {
     using Places = std::vector<std::size_t>;
     struct OfNote {
       Places checkers;
-      Places finishing;  // those of them that have an after_event() or a look()
+      Places judging, looking;  // those of them that have an after_event(), and a look()
     };
     std::array<OfNote, kNoteKindsMax> all, in_followers;  // by kind of note
     Places group_steps, servers;
   };
   std::shared_ptr<const Interests> interests_;
-  Interests::Places finishing_;  // of this event's notes, ascending
+  Interests::Places judging_, looking_;  // of this event's notes, ascending
   std::vector<PropertyResult> results_;
   Findings findings_;
   Review review_;

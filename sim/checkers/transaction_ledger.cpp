@@ -252,7 +252,8 @@ Offset TransactionLedger::next_visible(const PartitionState& partition, Offset f
   const bool committed_only = !reader || reads_committed(*reader);
   while (const std::optional<LedgerBatch> found = of(partition).at(from)) {
     const bool aborted =
-        committed_only && outcome_at(partition, from) == TransactionOutcome::kAborted;
+        committed_only && found->kind == LedgerBatch::Kind::kRecords &&
+        of(partition).brackets[found->bracket].outcome == TransactionOutcome::kAborted;
     if (!aborted && !found->is_control()) break;
     from = found->next;
   }

@@ -1,7 +1,8 @@
 // The program's operator new: blocks of up to 1 KiB come from free lists by size, in huge pages. A
 // simulated run makes some five small blocks per event, and glibc's general allocator costs a tenth
 // of it. Their memory is kept for later blocks of the same size, never given back. Larger blocks
-// are malloc's, which reuses the memory of a past backlog for any size.
+// are malloc's, which reuses the memory of a past backlog for any size. Those of up to 8 KiB,
+// mostly record batches, pass through short free lists on their way back to it.
 //
 // Linked into programs that run simulations, beside their main; the sanitizers keep their own. Each
 // thread has its own lists, and a block may be freed by another thread than made it.
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <new>
+#include <utility>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define LOGARIUM_SANITIZED
@@ -37,6 +39,10 @@ constexpr std::size_t kPages = kRegion / kPage;
 // system has cleared a huge one.
 constexpr std::size_t kSmallPages = std::size_t{2} << 20;
 
+constexpr std::size_t kMediumStep = 64;
+constexpr std::size_t kMediumMax = std::size_t{8} << 10;
+constexpr std::size_t kMediumKeptBytes = std::size_t{256} << 10;  // of each size
+
 struct Block {
   Block* next;
 };
@@ -44,6 +50,11 @@ struct Class {
   Block* free;
   std::byte* at;  // of the page being cut up
   std::byte* end;
+};
+
+struct MediumClass {
+  Block* free;
+  std::size_t bytes;  // in that list
 };
 
 // The pages of all threads lie in one range of addresses, so that a block's size can be told.
@@ -57,6 +68,7 @@ constexpr std::size_t class_of(std::size_t size) { return size == 0 ? 0 : (size 
 constexpr std::size_t block_size(std::size_t index) { return (index + 1) * kStep; }
 
 constinit thread_local Class classes[kClasses]{};
+constinit thread_local MediumClass medium_classes[kMediumMax / kMediumStep + 1]{};
 constinit Region region{};
 
 std::byte* region_begin() {
@@ -104,10 +116,30 @@ void give_back(void* pointer, std::size_t index) {
   classes[index].free = block;
 }
 
+constexpr std::size_t medium_class_of(std::size_t size) { return (size - 1) / kMediumStep + 1; }
+
+[[gnu::noinline]] void* allocate_large(std::size_t size) {
+  if (size > kMediumMax) return allocate(size);
+  const std::size_t index = medium_class_of(size);
+  MediumClass& cls = medium_classes[index];
+  if (cls.free == nullptr) return allocate(index * kMediumStep);
+  cls.bytes -= index * kMediumStep;
+  return std::exchange(cls.free, cls.free->next);
+}
+
+[[gnu::noinline]] void free_large(void* pointer, std::size_t size) {
+  if (size > kMediumMax) return std::free(pointer);
+  const std::size_t index = medium_class_of(size);
+  MediumClass& cls = medium_classes[index];
+  if (cls.bytes >= kMediumKeptBytes) return std::free(pointer);
+  cls.bytes += index * kMediumStep;
+  cls.free = ::new (pointer) Block{cls.free};
+}
+
 }  // namespace
 
 void* operator new(std::size_t size) {
-  if (size > kBlockMax) return allocate(size);
+  if (size > kBlockMax) return allocate_large(size);
   const std::size_t index = class_of(size);
   Block* block = classes[index].free;
   if (block == nullptr) return cut(index);
@@ -118,7 +150,7 @@ void* operator new(std::size_t size) {
 
 void operator delete(void* pointer, std::size_t size) noexcept {
   if (pointer == nullptr) return;
-  if (size > kBlockMax) return std::free(pointer);
+  if (size > kBlockMax) return free_large(pointer, size);
   give_back(pointer, class_of(size));
 }
 

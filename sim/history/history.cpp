@@ -58,6 +58,12 @@ Partition& History::partition_at(PartitionRef ref) {
   return *partition;
 }
 
+Waiter& History::waiter_at(WriterId writer, PartitionRef ref) {
+  const auto [waiter, fresh] = shortcuts_.waiters.get({ref, writer});
+  if (fresh) waiter = &partition_at(ref).waiters[writer];
+  return *waiter;
+}
+
 void History::begin_wait(PartitionRef ref, Partition& partition, Reading& reading, Instant now) {
   reading.backlog.keep(reading.next, partition.end);
   if (!reading.wanted || reading.next >= partition.end) return;
@@ -195,20 +201,20 @@ void History::ended(std::optional<PartitionRef> ref, const Write& write) {
 }
 
 Waiter& History::waiter(WriterId writer, PartitionRef ref) {
-  Waiter& waiter = partition_at(ref).waiters[writer];
+  Waiter& waiter = waiter_at(writer, ref);
   if (std::exchange(waiter.touched_in, round_) != round_) touched_.push_back({writer, ref});
   return waiter;
 }
 
 std::vector<History::Touched> History::take_touched() {
   ++round_;
-  for (Touched& one : touched_) one.waiter = &partition_at(one.partition).waiters[one.writer];
+  for (Touched& one : touched_) one.waiter = &waiter_at(one.writer, one.partition);
   return std::exchange(touched_, {});
 }
 
 void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now) {
   Partition& partition = partition_at(ref);
-  partition.waiters[writer].succeeded(since, now);
+  waiter_at(writer, ref).succeeded(since, now);
   if (now - partition.acked > kStall) partition.silences.push_back({partition.acked, now});
   partition.acked = now;
 }

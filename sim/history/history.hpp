@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "engine/base/flat_map.hpp"
+#include "engine/base/hash.hpp"
 #include "engine/base/ids.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/archive/packed.hpp"
@@ -375,9 +376,18 @@ class History {
   [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
 
  private:
+  struct WriterAt {
+    PartitionRef partition;
+    WriterId writer = 0;
+    bool operator==(const WriterAt&) const = default;
+    friend std::uint64_t key_number(const WriterAt& key) {
+      return fold(key_number(key.partition), key.writer);
+    }
+  };
   // Leads into partitions_ faster than its tree does. A copy starts empty.
   struct Shortcuts {
     FlatMap<PartitionRef, Partition*> to;
+    FlatMap<WriterAt, Waiter*> waiters;
     Shortcuts() = default;
     Shortcuts(const Shortcuts&) {}
     Shortcuts(Shortcuts&&) = default;
@@ -387,6 +397,7 @@ class History {
   };
   // Made when it is new.
   Partition& partition_at(PartitionRef ref);
+  Waiter& waiter_at(WriterId writer, PartitionRef ref);
   void begin_wait(PartitionRef ref, Partition& partition, Reading& reading, Instant now);
   void begin_unreplicated(PartitionRef ref, Partition& partition, Instant now);
   void end_expulsions(const std::string& group, Instant now);

@@ -8,11 +8,13 @@
 namespace logarium::workload {
 
 std::uint32_t History::partition_index(PartitionRef partition) {
+  if (last_partition_ && last_partition_->first == partition) return last_partition_->second;
   const auto [index, fresh] = partition_indexes_.get(partition);
   if (fresh) {
     index = static_cast<std::uint32_t>(partitions_.size());
     partitions_.push_back(partition);
   }
+  last_partition_.emplace(partition, index);
   return index;
 }
 

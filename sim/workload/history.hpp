@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "engine/base/digest.hpp"
@@ -133,6 +134,7 @@ class History {
 
   std::vector<PartitionRef> partitions_;  // in order of appearance
   FlatMap<PartitionRef, std::uint32_t> partition_indexes_;
+  std::optional<std::pair<PartitionRef, std::uint32_t>> last_partition_;  // of those
   archive::PackedVector<SendOp, 512> sends_;
   archive::PackedVector<PollOp> polls_;
   archive::PackedVector<Uid, 1024> uids_;

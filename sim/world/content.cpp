@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstring>
+#include <memory>
 #include <utility>
+#include <vector>
 
 #include "engine/base/ensure.hpp"
 
@@ -26,19 +28,17 @@ FileBytes part_of(const FileBytes& bytes, std::int64_t from, std::int64_t length
   return part;
 }
 
-// Appends `length` bytes of a write, from `from` on.
-void copy_out(const FileBytes& bytes, std::int64_t from, std::int64_t length,
-              std::vector<std::byte>& out) {
+// Fills `out` with the bytes of a write from `from` on.
+void copy_out(const FileBytes& bytes, std::int64_t from, std::span<std::byte> out) {
   auto skip = static_cast<std::size_t>(from);
-  auto left = static_cast<std::size_t>(length);
   for (const ByteView whole : {bytes.head_view(), bytes.body.view()}) {
     const std::size_t begin = std::min(skip, whole.size());
-    const ByteView part = whole.subspan(begin, std::min(left, whole.size() - begin));
-    out.insert(out.end(), part.data(), part.data() + part.size());
+    const ByteView part = whole.subspan(begin, std::min(out.size(), whole.size() - begin));
+    std::ranges::copy(part, out.data());
     skip -= begin;
-    left -= part.size();
+    out = out.subspan(part.size());
   }
-  ENSURE(left == 0);
+  ENSURE(out.empty());
 }
 
 }  // namespace
@@ -94,26 +94,39 @@ Bytes Content::read(std::int64_t position, std::int64_t length) const {
   ENSURE(position >= 0);
   const std::int64_t end = std::min(size_, position + std::max<std::int64_t>(length, 0));
   if (position >= end) return {};
-  std::size_t at = find(position);
-  if (position >= packed_size_ && extents_[at].bytes.head_size == 0 && end <= extents_[at].end()) {
-    return part_of(extents_[at].bytes, position - extents_[at].position, end - position).body;
+  const auto size = static_cast<std::size_t>(end - position);
+  if (position >= packed_size_) {
+    const Extent& extent = extents_[find(position)];
+    const std::int64_t in_body = position - extent.position - extent.bytes.head_size;
+    if (in_body >= 0 && end <= extent.end())
+      return extent.bytes.body.slice(static_cast<std::size_t>(in_body), size);
   }
-  std::vector<std::byte> out;
-  out.reserve(static_cast<std::size_t>(end - position));
-  while (position < std::min(end, packed_size_)) {
-    const ByteView block = unpacked(position / kBlockBytes);
-    const std::int64_t from = position % kBlockBytes;
-    const std::int64_t taken = std::min(end - position, kBlockBytes - from);
-    out.insert(out.end(), block.data() + from, block.data() + from + taken);
-    position += taken;
+  auto storage = std::make_shared_for_overwrite<std::byte[]>(size);
+  copy(position, {storage.get(), size});
+  return {std::move(storage), size};
+}
+
+void Content::copy(std::int64_t position, std::span<std::byte> out) const {
+  ENSURE(position >= 0 && position + std::ssize(out) <= size_);
+  // The next bytes of `out`, no further than up to `end` of the file.
+  const auto take = [&](std::int64_t end) {
+    const auto part = out.first(std::min(out.size(), static_cast<std::size_t>(end - position)));
+    out = out.subspan(part.size());
+    position += std::ssize(part);
+    return part;
+  };
+  while (!out.empty() && position < packed_size_) {
+    const std::int64_t block = position / kBlockBytes;
+    const ByteView from = unpacked(block).subspan(static_cast<std::size_t>(position % kBlockBytes));
+    const std::span<std::byte> part = take((block + 1) * kBlockBytes);
+    std::ranges::copy(from.first(part.size()), part.data());
   }
-  for (; position < end; ++at) {
+  if (out.empty()) return;
+  for (std::size_t at = find(position); !out.empty(); ++at) {
     const Extent& extent = extents_[at];
-    const std::int64_t to = std::min(end, extent.end());
-    copy_out(extent.bytes, position - extent.position, to - position, out);
-    position = to;
+    const std::int64_t from = position - extent.position;
+    copy_out(extent.bytes, from, take(extent.end()));
   }
-  return Bytes(std::move(out));
 }
 
 void Content::pack_block() {

@@ -5,7 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <vector>
+#include <span>
 
 #include "engine/base/bytes.hpp"
 #include "engine/base/chunked.hpp"
@@ -24,6 +24,8 @@ class Content {
   void cut(std::int64_t length);
   // At most `length` bytes from `position`; fewer, or none, at the end.
   [[nodiscard]] Bytes read(std::int64_t position, std::int64_t length) const;
+  // Fills `out`. REQUIRES: there are so many bytes from `position` on.
+  void copy(std::int64_t position, std::span<std::byte> out) const;
   // REQUIRES: position < size().
   void flip_bit(std::int64_t position, unsigned bit);
   // Turns all whole blocks' worth of extents into blocks. It changes nothing that can be read.

@@ -42,6 +42,7 @@ class File {
   [[nodiscard]] Bytes read(std::int64_t position, std::int64_t length) const {
     return content_.read(position, length);
   }
+  void copy(std::int64_t position, std::span<std::byte> out) const { content_.copy(position, out); }
   // See Content::pack().
   void pack() { content_.pack(); }
 

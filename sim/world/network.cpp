@@ -27,6 +27,8 @@ std::uint8_t one_more(std::uint8_t retries) { return static_cast<std::uint8_t>(r
 // ---- names and connections ----------------------------------------------------------------------
 
 const Network::Name* Network::find(std::uint32_t node, ConnectionId id) const {
+  if (last_receiver_ && last_receiver_->first == node && last_receiver_->second.id == id.value())
+    return &last_receiver_->second;
   const std::vector<Name>& names = ends_[node].by_id;
   const std::size_t at =
       ends_[node].hints.find(names, id.value(), [](const Name& name) { return name.id; });
@@ -64,6 +66,7 @@ void Network::unbind(NetworkScope scope, std::uint32_t index, unsigned side, End
                                       [](const Name& a, std::uint64_t b) { return a.id < b; });
   ENSURE(found != names.end());
   names.erase(found);
+  last_receiver_.reset();
   end.state = state;
   drop_held(scope, end);
   if (state == EndState::kClosed) drop_unsent(scope, end);
@@ -80,9 +83,7 @@ bool Network::stale(const Pending& pending) const {
   return !connection.used || connection.generation != pending.generation;
 }
 
-bool Network::blocked(const End& end) const {
-  return links_.cut(end.link) || !ends_[end.node].powered;
-}
+bool Network::blocked(const End& end) const { return links_.cut(end.link) || !powered_[end.node]; }
 
 Duration Network::backoff(Duration first, std::int32_t retries) const {
   Duration wait = first;
@@ -393,6 +394,8 @@ std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending&
   }
   if (to.state != EndState::kOpen) return vanish();
   to.heard = scope.now;
+  last_receiver_.emplace(to.node, Name{to.id.value(), pending.connection, pending.side});
+  links_.prefetch_link(from.link);
   if (links_.cut(from.link) && live(from)) {
     to.unacknowledged = true;
     retransmit_later(scope, pending.connection, pending.side);
@@ -497,7 +500,7 @@ std::optional<Network::Arrival> Network::on_close(NetworkScope scope, const Pend
     return std::nullopt;
   }
   // The machine has lost its power since the first FIN.
-  if (pending.retries > 0 && !ends_[connection.ends[other(pending.side)].node].powered) {
+  if (pending.retries > 0 && !powered_[connection.ends[other(pending.side)].node]) {
     return std::nullopt;
   }
   return lose(scope, pending.connection, pending.side);
@@ -553,7 +556,7 @@ void Network::power_lost(NetworkScope scope, std::uint32_t node) {
     (void)lose(scope, name.connection, name.side);
   }
   ends_[node].next_accepted = 1;
-  ends_[node].powered = false;
+  powered_[node] = false;
 }
 
 std::uint64_t Network::reset_between(NetworkScope scope, std::uint32_t a, std::uint32_t b) {

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/base/input.hpp"
+#include "engine/base/prefetch.hpp"
 #include "engine/base/search_hints.hpp"
 #include "sim/world/links.hpp"
 #include "sim/world/ring.hpp"
@@ -42,6 +43,7 @@ class Network {
   void add_node(std::string_view name, const SocketBuffers& buffers) {
     ends_.push_back({});
     ends_.back().buffers = buffers;
+    powered_.push_back(true);
     links_.add_node(name);
   }
   [[nodiscard]] const SocketBuffers& buffers(std::uint32_t node) const {
@@ -93,6 +95,8 @@ class Network {
   // The message of `pending` may be given to the returned arrival; otherwise it was held back or
   // came too late.
   std::optional<Arrival> on_message(NetworkScope scope, Pending& pending);
+  // For a message that is due soon.
+  void prefetch_for(const Pending& message) const { prefetch(connections_[message.connection]); }
   std::optional<Arrival> on_close(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_keepalive(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_retransmit(NetworkScope scope, const Pending& pending);
@@ -106,7 +110,7 @@ class Network {
   void process_ended(NetworkScope scope, std::uint32_t node);
   // The machine lost its power: silence.
   void power_lost(NetworkScope scope, std::uint32_t node);
-  void power_restored(std::uint32_t node) { ends_[node].powered = true; }
+  void power_restored(std::uint32_t node) { powered_[node] = true; }
   // Both ends of all connections between two nodes are reset. Returns how many.
   std::uint64_t reset_between(NetworkScope scope, std::uint32_t a, std::uint32_t b);
 
@@ -208,7 +212,6 @@ class Network {
     std::vector<Name> by_id;  // sorted by id
     SearchHints hints;
     std::uint64_t next_accepted = 1;
-    bool powered = true;
     SocketBuffers buffers;
     WindowWait longest_wait;
   };
@@ -290,6 +293,9 @@ class Network {
   std::vector<Connection> connections_;
   std::vector<std::uint32_t> free_;
   std::vector<NodeEnds> ends_;  // by node
+  std::vector<bool> powered_;   // the same
+  // The end that got the last message, with its node: most messages are sent in response to it.
+  std::optional<std::pair<std::uint32_t, Name>> last_receiver_;
 };
 
 }  // namespace logarium::world

@@ -123,7 +123,7 @@ bool Network::keeps_turn(NetworkScope scope, const Turn& turn) {
   if (connection.generation != turn.generation) return false;
   End& to = connection.ends[turn.side];
   End& from = connection.ends[1 - turn.side];
-  if (from.state == EndState::kClosed && !ends_[from.node].powered) {
+  if (from.state == EndState::kClosed && !powered_[from.node]) {
     from.state = EndState::kVanished;
     watch_idle(scope, turn.connection, turn.side);
   }

@@ -10,6 +10,7 @@
 
 #include "engine/base/input.hpp"
 #include "engine/base/node.hpp"
+#include "engine/base/prefetch.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/world/clock.hpp"
 #include "sim/world/disk.hpp"
@@ -49,7 +50,8 @@ struct WaitingInput {
 
 struct Process {
   Process(const NodeOptions& options, NodeClock machine_clock, Disk machine_disk)
-      : name(options.name),
+      : clock(machine_clock),
+        name(options.name),
         id(options.id),
         kind(options.kind),
         prototype(options.prototype),
@@ -58,8 +60,28 @@ struct Process {
         principal(options.principal),
         outside_faults(options.outside_faults),
         first_clock(options.clock),
-        clock(machine_clock),
         disk(std::move(machine_disk)) {}
+
+  // Every event reads the members up to `waiting`, so they lie together.
+  void prefetch() const {
+    logarium::prefetch(node);
+    logarium::prefetch(clock);
+    logarium::prefetch(waiting);
+  }
+
+  Cloned<Node> node;  // set exactly in kUp
+  Cloned<workload::Application> application;
+  ProcessState state = ProcessState::kDown;
+  bool started = false;              // Started was given; only now does it listen
+  bool application_running = false;  // started() was called in this incarnation
+  bool finishing = false;            // asked to stop; its application finishes what it works on
+  bool paused = false;
+  bool draining = false;  // a kDrain is scheduled
+  std::uint32_t incarnation = 0;
+  std::int64_t slow_factor = 1;
+  Instant busy_until{0};  // a slow node handles its last input until then
+  NodeClock clock;
+  Ring<WaitingInput> waiting;  // inputs that came while it was paused or busy
 
   std::string name;
   NodeId id;
@@ -73,27 +95,12 @@ struct Process {
   bool started_expired = false;                   // with the certificate that it still has
   std::map<FaultKind, std::uint64_t> handshakes;  // that its own faults have affected
   ClockOptions first_clock;                       // what the end of all faults goes back to
-  Duration stepped;  // the sum of its wall clock's steps, which outlast an offset
-  NodeClock clock;
-  Disk disk;
-
-  ProcessState state = ProcessState::kDown;
-  std::uint32_t incarnation = 0;
-  std::string gave_up;  // why its last process ended by itself; empty unless it did
-  Cloned<Node> node;    // set exactly in kUp
-  Cloned<workload::Application> application;
-  bool started = false;              // Started was given; only now does it listen
-  bool application_running = false;  // started() was called in this incarnation
-  bool finishing = false;            // asked to stop; its application finishes what it works on
-
+  Duration stepped;                // the sum of its wall clock's steps, which outlast an offset
+  std::string gave_up;             // why its last process ended by itself; empty unless it did
   bool tried_old_address = false;  // in its last attempt to connect
-  bool paused = false;
   Instant paused_at{0};
   FaultTag pause_tag, slow_tag, clock_tag;
-  std::int64_t slow_factor = 1;
-  Instant busy_until{0};       // a slow node handles its last input until then
-  bool draining = false;       // a kDrain is scheduled
-  Ring<WaitingInput> waiting;  // inputs that came while it was paused or busy
+  Disk disk;
 };
 
 }  // namespace logarium::world

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/prefetch.hpp"
 
 namespace logarium::world {
 namespace {
@@ -82,7 +83,10 @@ Pending& Scheduler::take(const Due& due) {
   ENSURE(!due.wake);
   const Key last = heap_.back();
   heap_.pop_back();
-  if (!heap_.empty()) replace(heap_, 0, last, kUnindexed);
+  if (!heap_.empty()) {
+    replace(heap_, 0, last, kUnindexed);
+    prefetch(slab_[static_cast<std::uint32_t>(heap_[0].order & kSlotMask)]);
+  }
   return slab_[due.which];
 }
 
