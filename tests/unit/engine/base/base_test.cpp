@@ -1,5 +1,8 @@
+#include <algorithm>
 #include <catch2/catch_test_macros.hpp>
 #include <limits>
+#include <utility>
+#include <vector>
 
 #include "engine/base/chunked.hpp"
 #include "engine/base/hash.hpp"
@@ -49,6 +52,28 @@ TEST_CASE("timers fire by instant, and in the order of setting when instants are
   CHECK(timers.fire().value == 2);
   CHECK(timers.next_deadline() == kNever);
   CHECK_FALSE(timers.armed(moved));
+}
+
+TEST_CASE("timers know their deadlines after any operations") {
+  Timers timers;
+  Random random(7);
+  std::vector<TimerHandle> handles(6);
+  std::vector<Instant> due(handles.size(), kNever);
+  for (int step = 0; step < 2000; ++step) {
+    const std::size_t one = random.below(handles.size());
+    const std::uint64_t operation = random.below(3);
+    if (operation == 0) {
+      due[one] = Instant{random.between(1, 50)};
+      timers.rearm(handles[one], due[one], Cookie{.value = one});
+    } else if (operation == 1) {
+      timers.cancel(handles[one]);
+      due[one] = kNever;
+    } else if (const Instant first = timers.next_deadline(); first != kNever) {
+      REQUIRE(std::exchange(due[timers.fire().value], kNever) == first);
+    }
+    REQUIRE(timers.next_deadline() == std::ranges::min(due));
+    for (std::size_t i = 0; i < due.size(); ++i) REQUIRE(timers.deadline(handles[i]) == due[i]);
+  }
 }
 
 TEST_CASE("a stream of random numbers is the same everywhere") {

@@ -32,6 +32,20 @@ Bytes bytes_of(const Batch& batch) {
 
 }  // namespace
 
+TEST_CASE("a CRC that was verified once does not hide a later change") {
+  const Batch built = batch_of(3, {});
+  REQUIRE(built.crc_matches());
+  Batch renumbered = built;
+  renumbered.base_sequence = Sequence(7);
+  CHECK_FALSE(renumbered.crc_matches());
+  CHECK(renumbered.computed_crc() == Batch(renumbered.header(), built.payload()).computed_crc());
+  renumbered.base_sequence = built.base_sequence;
+  CHECK(renumbered.crc_matches());
+  renumbered.crc ^= 1;
+  CHECK_FALSE(renumbered.crc_matches());
+  CHECK_FALSE(built.without_payload(0).crc_matches());
+}
+
 TEST_CASE("a batch comes back from its bytes with an equal identity") {
   const Batch batch = batch_of(3, {.base_offset = Offset(7),
                                    .leader_epoch = LeaderEpoch(2),
