@@ -46,11 +46,8 @@ Json failure_json(const Failure& failure, const Measured& one) {
 }
 
 Json risk_json(const Drill& drill, const Risk& risk, const Findings& findings) {
-  Json out = {{"topic", risk.topic},
-              {"risks", risk.kinds},
-              {"advice", risk.fix},
-              {"remark", risk.remark},
-              {"remaining_risks", risk.remaining},
+  Json out = {{"topic", risk.topic}, {"risks", risk.kinds},   {"partitions", risk.partitions},
+              {"advice", risk.fix},  {"remark", risk.remark}, {"remaining_risks", risk.remaining},
               {"test", nullptr}};
   if (const auto found = findings.fixes.find(risk.topic); found != findings.fixes.end()) {
     const Findings::FixTest& test = found->second;

@@ -132,6 +132,23 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
   return out;
 }
 
+// Empty if all partitions of the topics are at risk.
+std::string partitions_text(const Drill& drill, const std::vector<std::string>& topics) {
+  std::vector<std::string> names;
+  bool all = true;
+  for (const Risk& risk : drill.risks.topics) {
+    if (!std::ranges::contains(topics, risk.topic)) continue;
+    if (risk.partitions.size() == risk.fixed.assignment.size()) {
+      names.push_back("all of " + risk.topic);
+      continue;
+    }
+    all = false;
+    for (const std::size_t i : risk.partitions)
+      names.push_back(fmt::format("{}-{}", risk.topic, i));
+  }
+  return all ? "" : fmt::format("    in       {}\n", some_of(names, " (--json lists them)"));
+}
+
 // Topics with the same risks, fix and result share an entry, which shows the one that was hit
 // hardest.
 std::string risks_text(const Drill& drill, const Findings& findings) {
@@ -163,6 +180,7 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
     const auto& [kinds, fix, remaining, result] = key;
     out +=
         fmt::format("  {}: {}\n", some_of(topics, " (--json lists them)"), fmt::join(kinds, "; "));
+    out += partitions_text(drill, topics);
     out += fmt::format("    advice   {}\n", fix.empty() ? "add brokers or racks" : fix);
     for (const Risk& risk : drill.risks.topics) {
       if (!risk.remark.empty() && std::ranges::count(topics, risk.topic) > 0)

@@ -45,6 +45,16 @@ class RiskFinder {
     return out;
   }
 
+  [[nodiscard]] std::vector<std::size_t> partitions_at_risk(const Layout::Topic& topic) const {
+    std::vector<std::size_t> out;
+    Layout::Topic one = topic;
+    for (std::size_t i = 0; i < topic.assignment.size(); ++i) {
+      one.assignment = {topic.assignment[i]};
+      if (!kinds(one).empty()) out.push_back(i);
+    }
+    return out;
+  }
+
   // Changes the topic, and returns how. More replicas are preferred to a lower min.insync.replicas,
   // and that never falls below 2.
   std::string fix(Layout::Topic& topic) {
@@ -68,12 +78,7 @@ class RiskFinder {
       }
       replicas = filled(replicas, factor, {});
     }
-    // Two racks need four replicas for min.insync.replicas=2.
-    if (!kinds(topic).empty() && factor < std::ssize(layout_.brokers)) {
-      Layout::Topic more = topic;
-      for (ReplicaIds& replicas : more.assignment) replicas = filled(replicas, factor + 1, {});
-      if (kinds(more).empty()) topic = std::move(more);
-    }
+    add_replicas_for_racks(topic, factor);
     if (const std::int64_t after = scenario::fewest_replicas(topic.assignment); after != before)
       changes.insert(changes.begin(), fmt::format("replication factor {}", after));
     if (moved) changes.emplace_back("replicas spread over the racks");
@@ -81,6 +86,22 @@ class RiskFinder {
   }
 
  private:
+  // The least factor that ends the risk, if there is one. Two racks need twice min.insync.replicas.
+  void add_replicas_for_racks(Layout::Topic& topic, std::int64_t factor) {
+    if (kinds(topic).empty()) return;
+    const std::int64_t most =
+        std::min(std::max(factor + 1, 2 * topic.min_insync_replicas), std::ssize(layout_.brokers));
+    auto load_before = load_;
+    for (Layout::Topic more = topic; factor < most;) {
+      ++factor;
+      for (ReplicaIds& replicas : more.assignment) replicas = filled(replicas, factor, {});
+      if (!kinds(more).empty()) continue;
+      topic = std::move(more);
+      return;
+    }
+    load_ = std::move(load_before);
+  }
+
   [[nodiscard]] std::int64_t in_rack_of(std::int64_t broker, const ReplicaIds& replicas) const {
     const std::string& rack = layout_.brokers.at(broker).rack;
     return std::count_if(replicas.begin(), replicas.end(), [&](std::int64_t other) {
@@ -151,8 +172,9 @@ Risks risks_of(const scenario::Model& steady, const Layout& layout) {
     Layout::Topic after = before;
     if (std::vector<std::string> kinds = finder.kinds(before); !kinds.empty()) {
       std::string fix = finder.fix(after);
-      out.topics.push_back({topic.name, std::move(kinds), std::move(fix), after,
-                            finder.kinds(after), remark_on_fix(topic.name, before, after)});
+      out.topics.push_back({topic.name, std::move(kinds), finder.partitions_at_risk(before),
+                            std::move(fix), after, finder.kinds(after),
+                            remark_on_fix(topic.name, before, after)});
     }
     topic.replication_factor =
         scenario::Number::constant(scenario::fewest_replicas(after.assignment));

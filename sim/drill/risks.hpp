@@ -14,6 +14,7 @@ struct Risk {
   // "replication factor 1", "min.insync.replicas equals the replication factor", "all replicas in
   // one rack", "too few replicas outside one rack"
   std::vector<std::string> kinds;
+  std::vector<std::size_t> partitions;  // that have one of them
   std::string fix;  // "replication factor 3"; empty: the cluster has too few brokers or racks
   Layout::Topic fixed;
   std::vector<std::string> remaining;  // the kinds that the fix leaves

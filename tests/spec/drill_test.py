@@ -5,6 +5,7 @@ $LOGARIUM."""
 import json
 import os
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -250,6 +251,26 @@ class Drill(unittest.TestCase):
             'drill', 'saved/fixed.json', '--for', '20s', '--only', 'rack', '--no-advice', '--json'
         )
         self.assertEqual((again.returncode, json.loads(again.stdout)['topics_at_risk']), (0, []))
+
+    def test_one_misplaced_partition_is_named(self):
+        for misplaced, named in ([1], 'safe-1'), ([0, 2], 'safe-0, safe-2'), ([0, 1, 2], None):
+            assignment = [[1, 4, 2] if i in misplaced else [2, 3, 1] for i in range(3)]
+            scenario = cluster([SAFE | {'assignment': assignment}])
+            result, _ = self.quick(scenario, '--only', 'disk', '--no-advice')
+            self.assertEqual([one['partitions'] for one in result['topics_at_risk']], [misplaced])
+            text = self.drill(scenario, '--for', '20s', '--only', 'disk', '--no-advice').stdout
+            self.assertEqual(re.findall(r'\n    in +(.*)', text), [named] if named else [])
+
+    def test_a_stretch_cluster_needs_twice_min_insync_replicas(self):
+        for brokers, advice, remaining in (
+            (6, 'replication factor 6', []),
+            (5, '', ['too few replicas outside one rack']),
+        ):
+            scenario = cluster([topic('wide', [1, 2, 3, 4], 3)])
+            scenario['cluster'] |= {'brokers': brokers, 'racks': ['a', 'b']}
+            result, _ = self.quick(scenario, '--only', 'disk', '--no-advice')
+            risk = next(one for one in result['topics_at_risk'] if one['topic'] == 'wide')
+            self.assertEqual((risk['advice'], risk['remaining_risks']), (advice, remaining))
 
     def test_a_setting_does_what_was_measured(self):
         one = next(one for one in self.result['settings'] if one['setting'] == 'session.timeout.ms')
