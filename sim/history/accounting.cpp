@@ -353,6 +353,24 @@ class FateFinder {
     });
   }
 
+  std::int64_t& committed_past(Offset offset, Offset& end) {
+    const bool unwritten = std::ranges::any_of(reading_.committed_unwritten, [&](const Range& one) {
+      return !below(offset, one.from, end) && below(offset, one.next, end);
+    });
+    return skipped(unwritten ? Skip::kCommittedBeyondEnd : Skip::kCommittedEarly, offset);
+  }
+
+  // auto.offset.reset may pass both records that are gone and records that are still in the log.
+  std::int64_t& jumped_over(const Reading::Jump& jump, Offset offset, Offset& end) {
+    const bool by_policy = jump.why == Skip::kOutOfRange || jump.why == Skip::kNoCommittedOffset ||
+                           jump.why == Skip::kOffsetsExpired || jump.why == Skip::kOffsetsDeleted ||
+                           jump.why == Skip::kOffsetsLost;
+    if (!by_policy || !jump.log_start || partition_.truncated) return skipped(jump.why, offset);
+    if (below(offset, *jump.log_start, end)) return skipped(Skip::kOutOfRange, offset);
+    if (jump.why == Skip::kOutOfRange) out_.reset_past += end - offset;
+    return skipped(jump.why, offset);
+  }
+
   // The column of a record whose last member died before it had processed it.
   std::int64_t& abandoned(const Stored& run, Offset offset, Offset& end) {
     const bool gone = reading_.found_gone(offset, end);
@@ -387,7 +405,7 @@ class FateFinder {
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
-      if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
+      if (is_committed_past(offset, end)) return committed_past(offset, end);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
         return skipped(Skip::kOutOfRange, offset);
       return partition_.deleted ? out_.deleted : out_.pending;
@@ -395,9 +413,10 @@ class FateFinder {
     // The newest jump counts: a reader may have gone back since an older one.
     for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {
       if (!below(offset, jump->from, end) && below(offset, jump->to, end)) {
+        if (jump->why != Skip::kCommittedEarly) return jumped_over(*jump, offset, end);
         // A commit passes what compaction removed before it was read.
-        const bool gap = jump->why == Skip::kCommittedEarly && compacted(offset, end);
-        return gap ? compacted_away(run, offset, end) : skipped(jump->why, offset);
+        return compacted(offset, end) ? compacted_away(run, offset, end)
+                                      : committed_past(offset, end);
       }
     }
     if (compacted(offset, end)) return compacted_away(run, offset, end);

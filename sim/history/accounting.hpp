@@ -67,6 +67,7 @@ struct ReaderAccount {
   std::int64_t delivered = 0, never_processed = 0, pending = 0, before_start = 0;
   std::int64_t aborted = 0, compacted = 0, deleted = 0, lost = 0;
   std::array<std::int64_t, kSkipReasons> skipped_by{};
+  std::int64_t reset_past = 0;  // of those out of range: the log still had them at the reset
   bool unprocessed_without_commit = false;  // not all of `never_processed` were committed before
 
   Deliveries::Repeats repeats = {};

@@ -39,8 +39,9 @@ void settle_uncommitted(Partition& partition, Instant now) {
   partition.uncommitted.keep(partition.end, partition.written_end);
 }
 
-void move_to(Reading& reading, Offset to, Skip why) {
-  if (reading.start && to > reading.reached) reading.jumps.push_back({reading.reached, to, why});
+void move_to(Reading& reading, Offset to, Skip why, std::optional<Offset> log_start = {}) {
+  if (reading.start && to > reading.reached)
+    reading.jumps.push_back({reading.reached, to, why, log_start});
   const Offset settled = std::max(reading.last_commit, reading.last_position);
   if (why != Skip::kCommittedEarly && why != Skip::kSeek && why != Skip::kNewStart && to > settled)
     reading.resets.push_back({{}, settled, to});
@@ -320,7 +321,8 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
       reading.overtaken = true;
     }
   }
-  move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
+  move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why,
+          partition.start);
   reading.last_position = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
@@ -414,6 +416,13 @@ void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
     move_to(reading, offset, why_committed(reader, ref, offset));
 }
 
+void History::committed_beyond_end(ReaderId reader, PartitionRef ref, const Range& unwritten) {
+  std::vector<Range>& all = partition_at(ref).readings[reader].committed_unwritten;
+  if (all.empty() || all.back().next < unwritten.from || unwritten.from < all.back().from)
+    return all.push_back(unwritten);
+  all.back().next = std::max(all.back().next, unwritten.next);
+}
+
 void History::offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Offset log_start) {
   Reading& reading = partition_at(ref).readings[reader];
   // The reader would have gone back to where the log was truncated.
@@ -461,66 +470,6 @@ void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& recor
       jump = jumps.insert(jump + 1, {from, to, records.why});
   }
 }
-
-bool is_of_rebalance(protocol::ErrorCode error) {
-  using enum protocol::ErrorCode;
-  return error == kRebalanceInProgress || error == kIllegalGeneration ||
-         error == kUnknownMemberId || error == kFencedInstanceId || error == kFencedMemberEpoch ||
-         error == kStaleMemberEpoch;
-}
-
-void History::offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
-                                   Instant now) {
-  Waiter& waiter = commit_waiter(who);
-  waiter.failed(since, now);
-  if (!is_of_rebalance(error)) return;
-  const std::uint64_t deliveries = who.client < deliveries_.size() ? deliveries_[who.client] : 0;
-  Refusals& refusals = refusals_.try_emplace(who, Refusals{since, deliveries}).first->second;
-  if (refusals.first < waiter.last_success()) refusals = {since, deliveries};
-  if (std::exchange(refusals.deliveries, deliveries) != deliveries)
-    return waiter.failed(refusals.first, now);
-  if (error != protocol::ErrorCode::kUnknownMemberId || waiter.failures().length() <= kStall)
-    return waiter.stop();
-  expelled_.insert(who);
-}
-
-void History::offset_commit_succeeded(const Committer& who, Instant since, Instant now) {
-  Waiter& waiter = commit_waiter(who);
-  if (waiter.failing()) waiter.failed(since, now);
-  waiter.succeeded(since, now);
-  end_expulsions(who.key, now);
-}
-
-void History::member_joined(ReaderId reader, Instant now) {
-  ++readers_[reader].rebalances;
-  end_expulsions(readers_[reader].group, now);
-}
-
-void History::end_expulsions(const std::string& group, Instant now) {
-  std::erase_if(expelled_, [&](const Committer& who) {
-    if (who.key != group) return false;
-    if (Waiter& own = commit_waiter(who); own.failing()) {
-      own.failed(now, now);
-      own.stop();
-    }
-    return true;
-  });
-}
-
-void History::committer_stopped(const Committer& who, Instant last_look) {
-  if (expelled_.erase(who) > 0) commit_waiter(who).failed(last_look, last_look);
-  commit_waiter(who).interrupt({last_look});
-  refusals_.erase(who);
-}
-
-bool History::owes_commit(const Committer& who) const {
-  const Waiter& waiter = commit_waiters_.at(who);
-  const auto refused = refusals_.find(who);
-  return waiter.failing() ||
-         (refused != refusals_.end() && refused->second.first >= waiter.last_success());
-}
-
-// ---- questions ----------------------------------------------------------------------------------
 
 const std::vector<PartitionRef>& History::partitions_of(const std::string& topic) const {
   static const std::vector<PartitionRef> none;

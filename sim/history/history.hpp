@@ -120,6 +120,7 @@ enum class Skip : std::uint8_t {
   kOutOfRange,
   kOffsetsExpired,
   kCommittedEarly,
+  kCommittedBeyondEnd,  // the records were written after that commit; only accounting tells so
   kSeek,
   kTruncation,  // the log was truncated below the position, and the reader did not notice
   kOffsetsLost,
@@ -138,6 +139,7 @@ struct Reading {
   struct Jump {
     Offset from, to;
     Skip why = Skip::kUnknown;
+    std::optional<Offset> log_start = {};  // at that time, if the reader took a new position
   };
   bool wanted = false;
   bool positioned = false, committed = false;
@@ -155,6 +157,7 @@ struct Reading {
   Offset lost_end;       // of the records that it had got and the log has lost
   Offset last_position;  // at which a consumer began, or to which it was moved
   std::vector<Jump> jumps;
+  std::vector<Range> committed_unwritten;  // from the log's end to a commit beyond it
   std::vector<Range> resets;  // from its last commit to a position that no member had committed
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
@@ -189,6 +192,7 @@ struct Reading {
 
 struct Partition {
   std::string topic;  // empty until it is named
+  Offset start;       // records below have been removed
   Offset end;         // of what is committed
   Instant created{0}, deleted_at = kNever;
   std::optional<PartitionRef> predecessor;  // in the topic that had its name before
@@ -244,6 +248,7 @@ class History {
   void deleted(PartitionRef ref, Instant now);
   void compacted(PartitionRef ref, Offset below);
   void leader_changed(PartitionRef ref) { ++partition_at(ref).leader_changes; }
+  void log_starts_at(PartitionRef ref, Offset start) { partition_at(ref).start = start; }
   void leader_has(PartitionRef ref, Offset log_end, Instant now);
   void log_grew(PartitionRef ref, Instant now);
   void committed_up_to(PartitionRef ref, Offset end, Instant now);
@@ -315,6 +320,8 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
+  // It has committed the end of `unwritten`, while the log ended at its start.
+  void committed_beyond_end(ReaderId reader, PartitionRef ref, const Range& unwritten);
   // A tool has committed for it. Unread records below `log_start` were out of range already.
   void offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Offset log_start);
   // No consumer holds its position any more, and its group has only the offset `stored`. If that

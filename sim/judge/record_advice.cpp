@@ -22,6 +22,9 @@ namespace {
 
 using history::Skip;
 
+constexpr const char* kRetention = "retention";
+constexpr const char* kOffsetsRetention = "offsets.retention.minutes";
+
 std::int64_t skipped_for(const Records::Consumer& one, Skip why) {
   return one.account.skipped_by[static_cast<std::size_t>(why)];
 }
@@ -31,31 +34,30 @@ class RecordAdviser {
   RecordAdviser(Outcome& outcome, const Run& run)
       : outcome_(outcome), run_(run), addresses_(scenario::client_addresses(run.plan().model)) {}
 
-  void add_retention(const Evidence& evidence) {
-    std::map<std::string, std::set<std::pair<std::string, std::int64_t>>> limits;  // by topic
-    for (const auto& [ref, all] : run_.retention().deletions) {
-      const auto partition = run_.history().partitions().find(ref);
-      if (partition == run_.history().partitions().end()) continue;
-      for (const auto& [reader, reading] : partition->second.readings) {
-        for (const auto& [from, to, why] : reading.jumps) {
-          for (const RetentionClues::Deletions& one : all) {
-            if (why == Skip::kOutOfRange && one.first_end <= to && one.last_end > from)
-              limits[partition->second.topic].emplace(one.setting, one.value);
-          }
-        }
+  void add_removals(const Evidence& evidence) {
+    std::map<std::string, Removers> by_topic;
+    for (const auto& [ref, partition] : run_.history().partitions()) {
+      for (const auto& [reader, reading] : partition.readings) {
+        for (const history::Reading::Jump& jump : reading.jumps)
+          add_removers(ref, jump, by_topic[partition.topic]);
       }
     }
-    for (const auto& [topic, settings] : limits) {
+    for (const auto& [topic, removers] : by_topic) {
       const auto has_skips = [&name = topic](const Records::Consumer& one) {
         return one.account.topic == name && skipped_for(one, Skip::kOutOfRange) > 0;
       };
       if (!evidence.covers(topic) || std::ranges::none_of(outcome_.records.consumers, has_skips))
         continue;
+      if (removers.on_request) {
+        outcome_.remarks.push_back(fmt::format(
+            "DeleteRecords removed records of {} before a consumer had read them", topic));
+      }
+      if (removers.limits.empty()) continue;
       std::set<std::string> texts;
-      for (const auto& [name, value] : settings) {
+      for (const auto& [name, value] : removers.limits) {
         texts.insert(fmt::format("{}={}", name, value));
         const std::int64_t more = name.ends_with(".ms") ? beyond_run(value, 1) : 10 * value;
-        advise("skipped", "retention", {"topic:" + topic + ':', name, text(value), text(more)});
+        advise("skipped", kRetention, {"topic:" + topic + ':', name, text(value), text(more)});
       }
       outcome_.remarks.push_back(
           fmt::format("retention deleted records of {} before a consumer had read them ({})", topic,
@@ -67,13 +69,23 @@ class RecordAdviser {
     std::set<std::string> notes;
     for (const Records::Consumer& one : outcome_.records.consumers) {
       if (skipped_for(one, Skip::kOffsetsExpired) > 0) {
-        advise_on_expiry("skipped");
+        // With its offsets kept, the group would still be out of range.
+        const bool overtaken = skipped_for(one, Skip::kOutOfRange) > 0;
+        advise_on_expiry("skipped", overtaken ? kRetention : kOffsetsRetention);
         notes.insert(
             fmt::format("group {} skipped records of {}: its committed offsets had expired "
                         "(offsets.retention.minutes), so auto.offset.reset moved it ahead",
                         printable(one.reader.group), one.account.topic));
       }
-      if (skipped_for(one, Skip::kNoCommittedOffset) == 0) continue;
+      // The log starts of Apache Kafka are observed too late to tell.
+      const bool passed = one.account.reset_past > 0 && run_.world().options().foreign == nullptr;
+      if (passed) {
+        notes.insert(fmt::format(
+            "{} of the records of {} that {} skipped were still in the log: its offset was out of "
+            "range, and auto.offset.reset did not move it to the start",
+            one.account.reset_past, one.account.topic, printable(one.reader.name)));
+      }
+      if (!passed && skipped_for(one, Skip::kNoCommittedOffset) == 0) continue;
       for (const history::ClientId client : one.reader.clients)
         advise_client("skipped", client, "auto.offset.reset", "latest", "earliest");
     }
@@ -82,7 +94,7 @@ class RecordAdviser {
       const history::Deliveries::Repeats& repeats =
           run_.history().reading(reader, ref)->deliveries.repeats();
       if (repeats.after_change + repeats.without_change == 0) continue;
-      if (why == Skip::kOffsetsExpired) advise_on_expiry("delivered twice");
+      if (why == Skip::kOffsetsExpired) advise_on_expiry("delivered twice", kOffsetsRetention);
       notes.insert(fmt::format(
           "records of {} were delivered twice to group {}: its committed offsets {}, so "
           "auto.offset.reset moved it back",
@@ -176,6 +188,29 @@ class RecordAdviser {
   }
 
  private:
+  // What removed records that a reader had yet to get.
+  struct Removers {
+    std::set<std::pair<std::string, std::int64_t>> limits;
+    bool on_request = false;
+  };
+  // A limit does not count for records that DeleteRecords would have removed anyway.
+  void add_removers(PartitionRef ref, const history::Reading::Jump& jump, Removers& out) const {
+    if (jump.why != Skip::kOutOfRange && !(jump.log_start > jump.from)) return;
+    const RetentionClues& clues = run_.retention();
+    const Offset to = jump.log_start > jump.from ? std::min(jump.to, *jump.log_start) : jump.to;
+    Offset from = jump.from;
+    if (const auto starts = clues.deleted_on_request.find(ref);
+        starts != clues.deleted_on_request.end()) {
+      const auto above = starts->second.upper_bound(to);
+      if (above != starts->second.begin()) from = std::max(from, *std::prev(above));
+    }
+    out.on_request = out.on_request || from > jump.from;
+    if (from >= to || !clues.deletions.contains(ref)) return;
+    for (const RetentionClues::Deletions& one : clues.deletions.at(ref)) {
+      if (one.first_end <= to && one.last_end > from) out.limits.emplace(one.setting, one.value);
+    }
+  }
+
   static std::string text(std::int64_t value) { return std::to_string(value); }
 
   // Ten times the value, and no less than twice the run, in whole minutes.
@@ -207,11 +242,11 @@ class RecordAdviser {
             std::move(to)});
   }
 
-  void advise_on_expiry(const std::string& count) {
-    const std::string name = "offsets.retention.minutes";
-    const std::int64_t minutes = scenario::config_number(run_.plan().model.cluster.config,
-                                                         scenario::ConfigKind::kServer, name);
-    advise(count, name, {"broker:", name, text(minutes), text(beyond_run(minutes, 60'000))});
+  void advise_on_expiry(const std::string& count, const std::string& reason) {
+    const std::int64_t minutes = scenario::config_number(
+        run_.plan().model.cluster.config, scenario::ConfigKind::kServer, kOffsetsRetention);
+    advise(count, reason,
+           {"broker:", kOffsetsRetention, text(minutes), text(beyond_run(minutes, 60'000))});
   }
 
   Outcome& outcome_;
@@ -224,7 +259,7 @@ class RecordAdviser {
 
 void add_record_advice(Outcome& outcome, const Run& run, const Evidence& evidence) {
   RecordAdviser adviser(outcome, run);
-  adviser.add_retention(evidence);
+  adviser.add_removals(evidence);
   adviser.add_resets();
   adviser.add_missed_deletions();
   adviser.add_timeouts();

@@ -460,10 +460,10 @@ void weigh_records(Outcome& outcome, std::int64_t internal_truncated) {
   }
   for (Records::Consumer& consumer : outcome.records.consumers) {
     history::ReaderAccount& one = consumer.account;
-    multiply(factor,
-             {&one.acked, &one.unacked, &one.delivered, &one.never_processed, &one.pending,
-              &one.before_start, &one.aborted, &one.compacted, &one.deleted, &one.lost,
-              &one.repeats.after_change, &one.repeats.without_change, &one.repeats.doubtful});
+    multiply(factor, {&one.acked, &one.unacked, &one.delivered, &one.never_processed, &one.pending,
+                      &one.before_start, &one.aborted, &one.compacted, &one.deleted, &one.lost,
+                      &one.reset_past, &one.repeats.after_change, &one.repeats.without_change,
+                      &one.repeats.doubtful});
     for (std::int64_t& records : one.skipped_by) records *= factor;
   }
   for (GroupReport& group : outcome.groups) multiply(factor, {&group.repeated, &group.lag});

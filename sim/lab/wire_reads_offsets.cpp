@@ -271,6 +271,7 @@ void WireReads::store(const Commit& commit) {
     overtaken_.try_emplace({group, ref}, earlier.mapped());
   if (asked > offset) {
     beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
+    history().committed_beyond_end(reader, ref, {{}, offset, asked});
     // It still stands if the next commit is that of a transaction which turns out to be fenced.
     unconfirmed.emplace(asked, commit);
   }

@@ -186,6 +186,9 @@ void ClientFeed::on_server_note(const Scene& scene, NodeIndex node, const Note& 
   } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     moved = leads->partition;
     follow_leader(scene, leads->partition);
+  } else if (const auto* started = note.get_if<note::LogStartMoved>()) {
+    if (history_.has(started->partition))
+      history_.log_starts_at(started->partition, scene.state.find(started->partition)->ghost_start);
   } else if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
     if (history_.has(compacted->partition))
       history_.compacted(compacted->partition, compacted->next);
@@ -202,6 +205,7 @@ void ClientFeed::on_server_note(const Scene& scene, NodeIndex node, const Note& 
   if (std::exchange(leaders_[partition.index], partition.leader) != partition.leader) {
     history_.leader_changed(*moved);
   }
+  history_.log_starts_at(*moved, partition.ghost_start);
   history_.committed_up_to(*moved, partition.ghost_end, scene.world.now());
   skip_invisible(scene.state, *moved);
 }

@@ -144,6 +144,9 @@ void RetentionClues::on_event(const Scene& scene, const world::EventView& event)
   for (const Note& note : event.effects->notes) {
     if (const auto* deleted = note.get_if<note::SegmentDeleted>()) {
       on_deleted(scene, event.node, *deleted, *this);
+    } else if (const auto* moved = note.get_if<note::LogStartMoved>()) {
+      if (moved->cause == note::StartCause::kDeleteRecords)
+        deleted_on_request[moved->partition].insert(moved->start);
     } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
       on_elected(scene, event.node, leads->partition, *this);
     } else if (const auto* rolled = note.get_if<note::SegmentRolled>()) {

@@ -49,6 +49,8 @@ struct RetentionClues {
     Offset first_end, last_end;
   };
   std::map<PartitionRef, std::vector<Deletions>> deletions;
+  // The offsets to which DeleteRecords has moved the start of a leader's log.
+  std::map<PartitionRef, std::set<Offset>> deleted_on_request;
   // When a leader last wrote to each closed segment, by the offset that follows it.
   std::map<std::pair<PartitionRef, Offset>, Instant> written;
 };

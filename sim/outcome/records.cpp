@@ -210,6 +210,8 @@ std::string_view to_string(history::Skip reason) {
       return "offsets lost";
     case Skip::kCommittedEarly:
       return "committed before processing";
+    case Skip::kCommittedBeyondEnd:
+      return "committed beyond the end of the log";
     case Skip::kDeletedTopic:
       return "offset committed for a deleted topic";
     case Skip::kRecreated:

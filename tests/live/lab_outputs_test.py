@@ -11,6 +11,7 @@ from wire_transactions import WireProducer
 
 TOPICS = ('--topic', 'orders', '--topic', 'invoices')
 COPIED = {'outputs': [{'from': 'orders', 'to': 'invoices'}]}
+BEYOND_END, TOO_EARLY = 'committed beyond the end of the log', 'committed before processing'
 
 
 def recreate(lab, topic='orders', **settings):
@@ -298,6 +299,24 @@ def test_commit_beyond_the_end_is_named_after_it_has_skipped_records():
         verdict = lab.judge()
         has(verdict['counts'], skipped=2)
         says(verdict['report'], 'committed offset 3 of orders-0, whose end was 1')
+
+
+@with_each((1, {BEYOND_END: 2}), (2, {TOO_EARLY: 1, BEYOND_END: 1}), (3, {TOO_EARLY: 2}))
+def test_records_that_were_written_after_the_commit_that_skips_them(case):
+    at_commit, reasons = case
+    with Lab() as lab:
+        shop, billing = lab.client(), lab.client('billing-1')
+        fill(shop, 1)
+        member = billing.join()
+        billing.fetch(0)
+        for _ in range(at_commit - 1):
+            fill(shop, 1)
+        billing.commit(member, 3)
+        fill(shop, 4 - at_commit)
+        billing.fetch(3)
+        billing.commit(member, 4)
+        (group,) = lab.judge()['records']['consumers']
+        same(group['skip_reasons'], reasons)
 
 
 @with_each((1, False), (2, True))
