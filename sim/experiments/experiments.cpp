@@ -207,11 +207,9 @@ Duration moved_wait(const scenario::Model& model, const Claim& claim, const Impa
   return out;
 }
 
-// Completes `out` by a run of the changed model. Empty when that was stopped.
-std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& model,
-                                       const Result<scenario::Model>& changed,
-                                       const Outcome& before, const RunOptions& options,
-                                       const Finisher& finish, const Claim& claim) {
+// Fills in what became of the claim's wait; without `again`, only how long it was.
+void compare_wait(Experiment& out, const scenario::Model& model, const Claim& claim,
+                  const Outcome& before, const Outcome* again) {
   const Impact::Wait& wait = *claim.wait;
   out.subject = claim.list->subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition));
   // Batching fills whatever time an outage leaves, and would hide the gain.
@@ -222,14 +220,8 @@ std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& mo
   };
   out.before = total_of(wait);
   if (apart) out.subject += ", apart from batching,";
-  if (!changed) {
-    out.problem = changed.error().message;
-    return out;
-  }
-  const std::optional<Outcome> again = run_again(changed.value(), before, options, finish);
-  if (!again) return std::nullopt;
+  if (again == nullptr) return;
   const Outcome& after = *again;
-  add_side_effects(before, after, out);
   Duration longest;
   for (const Impact::Wait& same : after.impact.*claim.list->waits) {
     if (same.topic != wait.topic || same.partition != wait.partition || same.who != wait.who)
@@ -263,21 +255,61 @@ std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& mo
     out.problem =
         scenario::too_coarse_for(model, wait.topic, out.before - out.after, wait.partition);
   out.effect = out.effect && out.problem.empty();
+}
+
+// The waits that name one setting: in each list that in which it had its greatest part.
+struct Claims {
+  Claim main;
+  std::array<Claim, kWaitLists.size()> by_list;
+
+  // A stall shows the effect better than one slow record does, unless it is far shorter.
+  void offer(const Claim& claim) {
+    const Duration lasted = claim.reason->lasted;
+    if (main.reason == nullptr ||
+        lasted > main.reason->lasted * (claim.list->shown == nullptr ? 1 : 3))
+      main = claim;
+    Claim& known = by_list[static_cast<std::size_t>(claim.list - kWaitLists.data())];
+    if (known.reason == nullptr || lasted > known.reason->lasted) known = claim;
+  }
+};
+
+// Completes `out` by a run of the changed model. Empty when that was stopped.
+std::optional<Experiment> measure_wait(Experiment out, const scenario::Model& model,
+                                       const Result<scenario::Model>& changed,
+                                       const Outcome& before, const RunOptions& options,
+                                       const Finisher& finish, const Claims& claims) {
+  if (!changed) {
+    compare_wait(out, model, claims.main, before, nullptr);
+    out.problem = changed.error().message;
+    return out;
+  }
+  const std::optional<Outcome> again = run_again(changed.value(), before, options, finish);
+  if (!again) return std::nullopt;
+  add_side_effects(before, *again, out);
+  compare_wait(out, model, claims.main, before, &*again);
+  if (out.effect || out.harmful || !out.problem.empty()) return out;
+  for (const Claim& claim : claims.by_list) {
+    Experiment other;
+    if (claim.reason != nullptr) compare_wait(other, model, claim, before, &*again);
+    if (!other.effect || other.of_longest || other.after > other.before) continue;
+    out.other_wait = {other.subject, other.before, other.after};
+    break;
+  }
   return out;
 }
 
 std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
                                      const RunOptions& options, const Finisher& finish,
-                                     const Claim& claim, std::int64_t value) {
-  const Advice& advice = claim.reason->cause.advice;
+                                     const Claims& claims, std::int64_t value) {
+  const Advice& advice = claims.main.reason->cause.advice;
   Experiment out;
   out.setting = advice.setting;
   out.from = value_text(advice, advice.value);
   out.to = value_text(advice, value);
   const scenario::Model resolved = scenario::resolve(model, before.seed).model;
   out.settings = settings_for(resolved, advice, value);
-  const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
-  return measure_wait(std::move(out), model, changed, before, options, finish, claim);
+  const Result<scenario::Model> changed = changed_model(model, resolved, claims.main, value, out);
+  return measure_wait(std::move(out), model, changed, before, options, finish, claims);
 }
 
 constexpr std::string_view kThrottleRate = "*.replication.throttled.rate";
@@ -326,26 +358,21 @@ std::optional<Experiment> raise_limit(scenario::Model& model, std::string_view n
 
 std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& outcome,
                                    const RunOptions& options, const Finisher& finish) {
-  std::map<std::string_view, Claim> claims, limits;
+  std::map<std::string_view, Claims> claims, limits;
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
       if (!list.reports(outcome.impact, wait)) continue;
       for (const Impact::Reason& reason : wait.reasons) {
-        // A stall shows the effect better than one slow record does, unless it is far shorter.
-        const auto offer = [&](Claim& claim) {
-          if (claim.reason == nullptr ||
-              reason.lasted > claim.reason->lasted * (list.shown == nullptr ? 1 : 3))
-            claim = {&list, &wait, &reason};
-        };
-        if (!reason.cause.advice.setting.empty()) offer(claims[reason.cause.advice.setting]);
+        const Claim claim{&list, &wait, &reason};
+        if (!reason.cause.advice.setting.empty()) claims[reason.cause.advice.setting].offer(claim);
         if (!limit_behind(reason.cause).empty() && reason.lasted > history::kStall)
-          offer(limits[limit_behind(reason.cause)]);
+          limits[limit_behind(reason.cause)].offer(claim);
       }
     }
   }
   std::vector<Experiment> out;
   for (const auto& [setting, claim] : claims) {
-    const Advice& advice = claim.reason->cause.advice;
+    const Advice& advice = claim.main.reason->cause.advice;
     auto other = experiment(model, outcome, options, finish, claim, advice.other);
     if (!other) return out;
     out.push_back(*std::move(other));

@@ -204,6 +204,9 @@ void hide_by_sequel(Impact::Wait& wait, const std::vector<Phase>& next) {
 }
 
 bool reads_alike(Cause a, const Cause& b) {
+  // A transaction that ends in time has nothing to do with the timeout that ends another.
+  if (is_behind_transaction(a.why) && a.advice.setting.empty() != b.advice.setting.empty())
+    return false;
   // Impact adds a sentence about the node of kNoLeader.
   if (a.why != Why::kNoLeader && row_of(a.why).sentence.find("{node}") == std::string_view::npos)
     a.node = b.node;

@@ -130,7 +130,7 @@ Cause Blame::follow(const Request& request) const {
                          : std::nullopt)
       return *cause;
     if (!leads || stuck->why != Why::kPartitioned) {
-      stuck->advice = timeout;
+      if (!is_isolated(request.client)) stuck->advice = timeout;
     } else if (!outlasts && loses_session(*broker)) {
       stuck->advice = session_timeout(broker);
     }
@@ -174,7 +174,7 @@ std::optional<Cause> Blame::unanswered_metadata(const Request& request,
   const std::optional<NodeIndex> asked = scene_.state.server_index(*blocker.metadata_from);
   std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt;
   if (cause) {
-    cause->advice = request_timeout(request);
+    if (!is_isolated(request.client)) cause->advice = request_timeout(request);
   } else if (asked && obstacle(request.client, *asked) == world::Obstacle::kDelay) {
     cause = Cause{Why::kSlowNetwork, asked};
   }
@@ -232,6 +232,13 @@ Cause Blame::with_cut(Cause cause, std::optional<NodeIndex> stale) const {
 bool Blame::reaches_any(NodeIndex client) const {
   return std::ranges::any_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
     return scene_.world.connected(client, one) && !silent(client, one);
+  });
+}
+
+// Then no timeout helps, since the client has nobody else to turn to.
+bool Blame::is_isolated(NodeIndex client) const {
+  return std::ranges::all_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
+    return obstacle(client, one) == world::Obstacle::kPartition;
   });
 }
 

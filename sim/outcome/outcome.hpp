@@ -103,6 +103,12 @@ struct Experiment {
   std::string problem;                    // why the scenario cannot run so; else empty
   bool harmful = false;                   // the verdict got worse
   std::vector<std::string> side_effects;  // that verdict, and the counts that got notably worse
+  // Without an effect on `subject`: another wait that names the setting, and that got shorter.
+  struct OtherWait {
+    std::string subject;
+    Duration before, after;
+  };
+  std::optional<OtherWait> other_wait;
 };
 
 // Settings that should bring a count of records to 0.

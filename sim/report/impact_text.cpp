@@ -318,11 +318,15 @@ std::string experiments_text(const Outcome& outcome) {
                                                       : "NO EFFECT: ",
                                          printable(one.subject), wait_length(one.after),
                                          one.of_longest ? " at a time" : "", brief(one.before)));
+    if (const auto& other = one.other_wait) {
+      out += fmt::format("    but {} wait {} instead of {}\n", printable(other->subject),
+                         wait_length(other->after), brief(other->before));
+    }
     out += bound_text(one.setting, one.settings);
     if (one.effect && one.setting.ends_with(".replication.factor"))
       out +=
           "    applies only when Kafka creates the topic; an existing one needs a reassignment\n";
-    if (one.effect && !risk_of(one.setting).empty())
+    if ((one.effect || one.other_wait) && !risk_of(one.setting).empty())
       out += fmt::format("    but {}\n", risk_of(one.setting));
     for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';
   }

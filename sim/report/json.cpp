@@ -306,7 +306,13 @@ void add_lists(const Outcome& outcome, Json& json) {
                                    {"effect", one.effect},
                                    {"harmful", one.harmful},
                                    {"side_effects", one.side_effects},
-                                   {"problem", one.problem}});
+                                   {"problem", one.problem},
+                                   {"other_wait", nullptr}});
+    if (const auto& other = one.other_wait) {
+      json["experiments"].back()["other_wait"] = {{"wait", other->subject},
+                                                  {"before_s", seconds_of(other->before.ns)},
+                                                  {"after_s", seconds_of(other->after.ns)}};
+    }
   }
 }
 

@@ -4,7 +4,7 @@ program in $LOGARIUM."""
 
 import unittest
 
-from verdict_test import Case, call, member, producer, run
+from verdict_test import COMMITTED, Case, call, member, producer, reader_in, run
 
 EXPIRY = {'config': {'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': '5s'}}
 AWAY = [{'at': '20s', 'for': '100s', 'leave': 'members(g)'}]
@@ -66,9 +66,101 @@ class Records(Case):
         self.assertEqual(result['record_experiments'], [])
 
 
+class Removals(Case):
+    """The group is away from 20 s to 120 s, while 10 records a second are written."""
+
+    def away(self, retention, start, *options, config=None, faults=()):
+        config = {'log.retention.check.interval.ms': '1s', 'log.initial.task.delay.ms': '1s',
+                  **(config or {})}
+        topic = {'name': 't', 'config': {'retention.ms': retention, 'segment.ms': '1s'}}
+        return run('--explain', *options, cluster={'config': config}, topics=[topic],
+                   duration='170s', faults=[*AWAY, *faults],
+                   clients=[SLOW, member(**{'from': start})])
+
+    def tried(self, result):
+        return {tuple(text.split(':')[-1].split('=')[0] for text in one['set']): one['after']
+                for one in result['record_experiments']}
+
+    def test_latest_passes_records_that_are_still_in_the_log(self):
+        for retention, removed in ('90s', 130), ('40s', 630):
+            earliest, latest = (self.away(retention, start) for start in ('earliest', 'latest'))
+            gone = earliest['counts']['skipped']
+            self.assertAlmostEqual(gone, removed, delta=25)
+            self.assertNotIn('still in the log', str(earliest['remarks']))
+            self.assertEqual(self.tried(earliest), {('retention.ms',): 0})
+            kept = latest['counts']['skipped'] - gone
+            self.assertIn(f'{kept} of the records of t that g skipped were still in the log',
+                          '\n'.join(latest['remarks']))
+            self.assertEqual(self.tried(latest),
+                             {('retention.ms',): 0, ('auto.offset.reset',): gone})
+
+    def test_a_sample_weighs_the_records_that_are_still_in_the_log(self):
+        result = self.away('90s', 'latest', '--sample', '2')
+        note = next(one for one in result['remarks'] if 'still in the log' in one)
+        self.assertAlmostEqual(int(note.split()[0]), 900, delta=25)
+
+    def test_expired_offsets_do_not_hide_retention(self):
+        result = self.away('30s', 'latest', config=EXPIRY['config'])
+        reasons = reader_in(result)['skip_reasons']
+        self.assertAlmostEqual(reasons['offset out of range'], 730, delta=25)
+        self.assertAlmostEqual(reasons['offsets expired'], 300, delta=25)
+        self.assertIn('(retention.ms=30000)', str(result['remarks']))
+        self.assertEqual(self.tried(result), {('retention.ms', 'offsets.retention.minutes'): 0})
+
+    def test_retention_is_not_named_for_records_that_delete_records_takes_anyway(self):
+        for at, decides in ('119s', False), ('25s', True):
+            result = self.away('80s', 'earliest', faults=[{'at': at, 'delete records': 't-0'}])
+            self.assertIn('DeleteRecords removed records of t', str(result['remarks']))
+            self.assertEqual('retention deleted' in str(result['remarks']), decides)
+            self.assertEqual(list(self.tried(result)), [('retention.ms',)] if decides else [])
+        self.assertNotIn('DeleteRecords', str(self.away('80s', 'earliest')['remarks']))
+
+
 class Waits(Case):
     def tried(self, result, setting):
         return next(one for one in result['experiments'] if one['setting'] == setting)
+
+    def test_a_setting_without_effect_on_the_longest_wait_shows_the_one_that_it_shortens(self):
+        scenario = {
+            'duration': '100s', 'cluster': {'config': {'offsets.topic.num.partitions': 3}},
+            'topics': [{'name': 't', 'assignment': [[1, 2, 3], [1, 2, 3]]}],
+            'clients': [producer(rate='20/s', keys={'uniform': [0, 99]}),
+                        member(name='w', count=2, static=True)],
+            'faults': [{'at': '10s', 'for': '50s', 'crash': 'client(w-1)'},
+                       {'at': '40s', 'for': '15s', 'crash': 'coordinator(g)'}]}
+        result = run('--explain', **scenario)
+        one = self.tried(result, 'broker.session.timeout.ms')
+        self.assertFalse(one['effect'], one)
+        self.assertIn('writes to t-', one['other_wait']['wait'])
+        again = run(*(word for text in one['set'] for word in ('--set', text)), **scenario)
+        self.assertAlmostEqual(one['other_wait']['after_s'],
+                               again['availability']['without_writes'][0]['total_s'], delta=0.2)
+        self.assertIsNone(self.tried(result, 'session.timeout.ms')['other_wait'])
+        self.assertRegex(call(['run'], scenario, '--explain').stdout,
+                         r'NO EFFECT: reads .*\n    but writes to t-\d wait [12].\d s instead of 8')
+
+    def test_no_timeout_helps_a_client_that_is_cut_off_from_all_brokers(self):
+        for how, to, named in (('stop', 'brokers', False), ('crash', 'brokers', False),
+                               ('stop', 'broker(1)', True)):
+            cut = {'from': 'client(p-1)', 'to': to}
+            result = run('--explain', duration='80s', clients=[producer(name='p', rate='20/s')],
+                         topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                         faults=[{'at': '10s', 'for': '40s', how: 'broker(1)'},
+                                 {'at': '10s', 'for': '32s', 'cut': cut}])
+            cause = self.wait(result, 'without_writes', 29, 40, 'leader not reached',
+                              'request.timeout.ms' if named else '')
+            self.assertEqual([one['effect'] for one in result['experiments']], [True] * named, cause)
+
+    def test_transactions_that_end_in_time_are_not_blamed_on_their_timeout(self):
+        writer = producer(name='tx', rate='20/s', config={'transaction.timeout.ms': 10000},
+                          **{'transaction duration': '5s'})
+        result = run(duration='200s', faults=[{'at': '11s', 'for': '25s', 'crash': 'client(tx-1)'}],
+                     clients=[writer, SLOW, {'consumer': {'assign': 't', 'config': COMMITTED}}])
+        usual, timed_out = result['availability']['without_reads'][0]['causes']
+        self.assertNotIn('setting', usual)
+        self.assertEqual(timed_out['setting'], 'transaction.timeout.ms')
+        # The coordinator looks for timeouts every 10 s.
+        self.assertTrue(10 <= timed_out['lasted_s'] <= 21 < usual['lasted_s'], (usual, timed_out))
 
     def test_a_quota_is_tried_at_ten_times_its_rate(self):
         quota = {'client.id': 'producer-1', 'producer_byte_rate': '20KB/s'}
