@@ -12,7 +12,6 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/base/message.hpp"
-#include "engine/base/prefetch.hpp"
 #include "engine/base/random.hpp"
 #include "sim/world/options.hpp"
 #include "sim/world/types.hpp"
@@ -55,7 +54,6 @@ class Links {
   // The link from one node to another; made when it is new.
   [[nodiscard]] LinkIndex get(std::uint32_t from, std::uint32_t to);
   [[nodiscard]] bool cut(LinkIndex link) const { return !faults_.empty() && links_[link].cut; }
-  void prefetch_link(LinkIndex link) const { prefetch(links_[link]); }
   // In either direction.
   [[nodiscard]] bool cut_between(std::uint32_t a, std::uint32_t b) const;
   // Whether a link between the two loses a twentieth of its packets, by itself or through a fault.

@@ -395,7 +395,6 @@ std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending&
   if (to.state != EndState::kOpen) return vanish();
   to.heard = scope.now;
   last_receiver_.emplace(to.node, Name{to.id.value(), pending.connection, pending.side});
-  links_.prefetch_link(from.link);
   if (links_.cut(from.link) && live(from)) {
     to.unacknowledged = true;
     retransmit_later(scope, pending.connection, pending.side);

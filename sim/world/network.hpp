@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "engine/base/input.hpp"
-#include "engine/base/prefetch.hpp"
 #include "engine/base/search_hints.hpp"
 #include "sim/world/links.hpp"
 #include "sim/world/ring.hpp"
@@ -95,8 +94,6 @@ class Network {
   // The message of `pending` may be given to the returned arrival; otherwise it was held back or
   // came too late.
   std::optional<Arrival> on_message(NetworkScope scope, Pending& pending);
-  // For a message that is due soon.
-  void prefetch_for(const Pending& message) const { prefetch(connections_[message.connection]); }
   std::optional<Arrival> on_close(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_keepalive(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_retransmit(NetworkScope scope, const Pending& pending);

@@ -10,7 +10,6 @@
 
 #include "engine/base/input.hpp"
 #include "engine/base/node.hpp"
-#include "engine/base/prefetch.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/world/clock.hpp"
 #include "sim/world/disk.hpp"
@@ -63,12 +62,6 @@ struct Process {
         disk(std::move(machine_disk)) {}
 
   // Every event reads the members up to `waiting`, so they lie together.
-  void prefetch() const {
-    logarium::prefetch(node);
-    logarium::prefetch(clock);
-    logarium::prefetch(waiting);
-  }
-
   Cloned<Node> node;  // set exactly in kUp
   Cloned<workload::Application> application;
   ProcessState state = ProcessState::kDown;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/base/prefetch.hpp"
 
 namespace logarium::world {
 namespace {
@@ -83,10 +82,7 @@ Pending& Scheduler::take(const Due& due) {
   ENSURE(!due.wake);
   const Key last = heap_.back();
   heap_.pop_back();
-  if (!heap_.empty()) {
-    replace(heap_, 0, last, kUnindexed);
-    prefetch(slab_[static_cast<std::uint32_t>(heap_[0].order & kSlotMask)]);
-  }
+  if (!heap_.empty()) replace(heap_, 0, last, kUnindexed);
   return slab_[due.which];
 }
 

@@ -105,8 +105,6 @@ class Scheduler {
   // Takes the due thing out of the order; it stays where it is until release(). REQUIRES: due is
   // next() and not a wake-up.
   [[nodiscard]] Pending& take(const Due& due);
-  // The same without taking it.
-  [[nodiscard]] const Pending& peek(const Due& due) { return slab_[due.which]; }
   // What take() returned is over.
   void release(const Due& due) { slab_.release(due.which); }
 

@@ -7,7 +7,6 @@
 #include "engine/base/event_hash.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/note_cluster.hpp"
-#include "engine/base/prefetch.hpp"
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::world {
@@ -270,7 +269,6 @@ void World::deliver(NodeIndex node, std::uint64_t hash, Origin origin, const Inp
   std::optional<note::EndCause> exit;
   // Whoever keeps the run keeps the event that broke it too.
   event.broken = !guarded([&] { exit = handle(event, hash); });
-  prefetch_next();
   publish(event);
   if (answers_.any_begun()) publish_host_notes(node);
   if (exit && !failure_) end_process(node, *exit);
@@ -299,18 +297,6 @@ std::optional<note::EndCause> World::handle(const EventView& event, std::uint64_
   if (process.application) drive(node, event.node_now, *event.input, effects);
   reschedule_wake(node);
   return exit;
-}
-
-// The state that the next event begins with is loaded while the observers look at this one.
-void World::prefetch_next() {
-  const Scheduler::Due due = scheduler_.next();
-  if (due.time == kNever) return;
-  if (due.wake) return at(NodeIndex(due.which)).prefetch();
-  const Pending& pending = scheduler_.peek(due);
-  if (pending.kind != PendingKind::kMessage) return;
-  at(NodeIndex(pending.node)).prefetch();
-  network_.prefetch_for(pending);
-  prefetch(*std::get<Received>(pending.input).frame.body);
 }
 
 void World::describe(StateVisitor& v) const {

@@ -326,7 +326,6 @@ class World {
   void deliver(NodeIndex node, std::uint64_t hash, Origin origin, const Input& input);
   // The node's step and what the host makes of it; how the process ends, if it does.
   std::optional<note::EndCause> handle(const EventView& event, std::uint64_t hash);
-  void prefetch_next();
   void count_injected(const Effects& effects);
   void publish(EventView event);
   void drive(NodeIndex node, const Now& now, const Input& input, const Effects& effects);
