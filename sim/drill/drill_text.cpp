@@ -193,9 +193,10 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
     if (result == Test::kNone) {
       out += "             not tested";
       if (findings.advice_tested && !fix.empty()) {
-        out += drill.steady.sample > 1 ? ": no failure hit a simulated record of a partition at "
-                                         "risk; try a smaller --sample"
-                                       : ": no failure hit a partition at risk that is written to";
+        out += drill.steady.sample > 1
+                   ? ": no failure hit a simulated record of a partition at "
+                     "risk; try a smaller --sample"
+                   : ": no client waited for a partition at risk, or lost records there";
       }
       out += '\n';
       continue;

@@ -116,11 +116,12 @@ class RiskFinder {
     return std::ssize(replicas) - lost;
   }
 
-  // Adds replicas: in the emptiest rack, then one of `former`, then on the emptiest broker.
+  // Adds replicas: in the emptiest rack, then one of `former`, then on the emptiest broker. A
+  // broker without a rack comes last, since it may share the fate of any rack.
   ReplicaIds filled(ReplicaIds replicas, std::int64_t factor, const ReplicaIds& former) {
     const auto cost = [&](std::int64_t broker) {
       return std::tuple(std::count(replicas.begin(), replicas.end(), broker),
-                        in_rack_of(broker, replicas),
+                        layout_.brokers.at(broker).rack.empty(), in_rack_of(broker, replicas),
                         -std::count(former.begin(), former.end(), broker), load_[broker]);
     };
     while (std::ssize(replicas) < factor) {

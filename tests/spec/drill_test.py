@@ -272,6 +272,13 @@ class Drill(unittest.TestCase):
             risk = next(one for one in result['topics_at_risk'] if one['topic'] == 'wide')
             self.assertEqual((risk['advice'], risk['remaining_risks']), (advice, remaining))
 
+    def test_a_fix_does_not_take_a_broker_without_a_rack_for_another_rack(self):
+        racks = [{'broker': id, 'rack': rack} for id, rack in enumerate('aabb', 1)]
+        scenario = cluster([topic('x', [1, 2, 3], 2)], cluster={'brokers': 5, 'per broker': racks})
+        result, _ = self.quick(scenario, '--only', 'disk', '--no-advice')
+        risk = next(one for one in result['topics_at_risk'] if one['topic'] == 'x')
+        self.assertEqual(risk['advice'], 'replication factor 4')
+
     def test_a_setting_does_what_was_measured(self):
         one = next(one for one in self.result['settings'] if one['setting'] == 'session.timeout.ms')
         self.assertEqual((one['failure'], one['helps']), ('consumer', True))

@@ -201,7 +201,8 @@ class Drill(Case):
     def test_the_least_replicated_partition_decides_the_risk(self):
         topics = [{'name': 't', 'partitions': 2, 'assignment': [[2, 1, 3], [2]]}]
         text = report('broker', topics=topics)
-        self.assertRegex(text, r't: replication factor 1\n +advice +replication factor 3')
+        self.assertRegex(text,
+                         r't: replication factor 1\n +in +t-1\n +advice +replication factor 3')
         self.assertIn('tested (broker 2 lost)', text)
 
     def test_each_partition_adds_its_own_risk(self):
@@ -255,7 +256,7 @@ class Drill(Case):
     def test_a_fix_is_tested_only_in_a_failure_that_its_risk_is_about(self):
         cluster = {'brokers': 4, 'racks': ['a', 'b', 'c', 'a']}
         # The group's offsets are in the second partition.
-        for assignment, result in (([[1, 4, 2], [2, 3, 1]], 'not tested: no failure hit'),
+        for assignment, result in (([[1, 4, 2], [2, 3, 1]], 'not tested: no client waited'),
                                    ([[2, 3, 1], [2, 4, 1]], 'tested (rack a lost)')):
             offsets = {**TWO, 'name': '__consumer_offsets', 'assignment': assignment}
             text = report('rack', cluster=cluster, clients=[KEYED, member()],
