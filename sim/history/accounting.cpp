@@ -280,6 +280,20 @@ bool is_furthest_of_group(const History& history, const Partition& partition, Re
   });
 }
 
+// Whether a group without members has only been given the offset from which a consumer with
+// assign() then went on. Its records are that consumer's.
+bool is_only_seeded(const History& history, const Partition& partition, ReaderId id) {
+  const Reader& reader = history.readers()[id];
+  const Reading& own = partition.readings.at(id);
+  if (!reader.joins || own.wanted_at != kNever || own.positioned || !own.jumps.empty())
+    return false;
+  return std::ranges::any_of(partition.readings, [&](const auto& one) {
+    const Reader& other = history.readers()[one.first];
+    return !other.joins && other.group == reader.group && other.reads_for_group(partition.topic) &&
+           one.second.start && one.second.start <= own.start;
+  });
+}
+
 // Finds the fate of each record of one partition for one reader.
 class FateFinder {
  public:
@@ -343,31 +357,24 @@ class FateFinder {
     return skipped(Skip::kKeyless, offset);
   }
 
-  // A commit stands although its reader fetches from an earlier position again.
-  bool is_committed_past(Offset offset, Offset& end) const {
+  // A commit stands although its reader fetches from an earlier position again. Null without one.
+  const Reading::Jump* commit_past(Offset offset, Offset& end) const {
     if (partition_.truncated || !below(offset, reading_.last_commit, end) || compacted(offset, end))
-      return false;
-    return std::ranges::any_of(reading_.jumps, [&](const Reading::Jump& jump) {
+      return nullptr;
+    const auto found = std::ranges::find_if(reading_.jumps, [&](const Reading::Jump& jump) {
       return jump.why == Skip::kCommittedEarly && !below(offset, jump.from, end) &&
              below(offset, jump.to, end);
     });
+    return found == reading_.jumps.end() ? nullptr : &*found;
   }
 
-  std::int64_t& committed_past(Offset offset, Offset& end) {
-    const bool unwritten = std::ranges::any_of(reading_.committed_unwritten, [&](const Range& one) {
-      return !below(offset, one.from, end) && below(offset, one.next, end);
-    });
-    return skipped(unwritten ? Skip::kCommittedBeyondEnd : Skip::kCommittedEarly, offset);
-  }
-
-  // auto.offset.reset may pass both records that are gone and records that are still in the log.
   std::int64_t& jumped_over(const Reading::Jump& jump, Offset offset, Offset& end) {
-    const bool by_policy = jump.why == Skip::kOutOfRange || jump.why == Skip::kNoCommittedOffset ||
-                           jump.why == Skip::kOffsetsExpired || jump.why == Skip::kOffsetsDeleted ||
-                           jump.why == Skip::kOffsetsLost;
-    if (!by_policy || !jump.log_start || partition_.truncated) return skipped(jump.why, offset);
+    if (jump.why == Skip::kCommittedEarly && jump.log_end && !below(offset, *jump.log_end, end))
+      return skipped(Skip::kCommittedBeyondEnd, offset);
+    if (!jump.log_start) return skipped(jump.why, offset);
+    // auto.offset.reset may pass both records that are gone and records that are still in the log.
     if (below(offset, *jump.log_start, end)) return skipped(Skip::kOutOfRange, offset);
-    if (jump.why == Skip::kOutOfRange) out_.reset_past += end - offset;
+    if (jump.why == Skip::kOutOfRange && !compacted(offset, end)) out_.reset_past += end - offset;
     return skipped(jump.why, offset);
   }
 
@@ -405,7 +412,8 @@ class FateFinder {
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
-      if (is_committed_past(offset, end)) return committed_past(offset, end);
+      if (const Reading::Jump* jump = commit_past(offset, end))
+        return jumped_over(*jump, offset, end);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
         return skipped(Skip::kOutOfRange, offset);
       return partition_.deleted ? out_.deleted : out_.pending;
@@ -413,10 +421,9 @@ class FateFinder {
     // The newest jump counts: a reader may have gone back since an older one.
     for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {
       if (!below(offset, jump->from, end) && below(offset, jump->to, end)) {
-        if (jump->why != Skip::kCommittedEarly) return jumped_over(*jump, offset, end);
         // A commit passes what compaction removed before it was read.
-        return compacted(offset, end) ? compacted_away(run, offset, end)
-                                      : committed_past(offset, end);
+        const bool gap = jump->why == Skip::kCommittedEarly && compacted(offset, end);
+        return gap ? compacted_away(run, offset, end) : jumped_over(*jump, offset, end);
       }
     }
     if (compacted(offset, end)) return compacted_away(run, offset, end);
@@ -460,6 +467,7 @@ Accounts account(const History& history, const ReadBack& read_back) {
     const Matcher matched(ref, partition, log, out);
     Handovers handovers(history, partition);
     for (const auto& [reader, reading] : partition.readings) {
+      if (is_only_seeded(history, partition, reader)) continue;
       ReaderAccount& one = readers[{reader, partition.topic}];
       one.reader = reader;
       one.topic = partition.topic;

@@ -39,9 +39,24 @@ void settle_uncommitted(Partition& partition, Instant now) {
   partition.uncommitted.keep(partition.end, partition.written_end);
 }
 
-void move_to(Reading& reading, Offset to, Skip why, std::optional<Offset> log_start = {}) {
-  if (reading.start && to > reading.reached)
-    reading.jumps.push_back({reading.reached, to, why, log_start});
+// Other records will get the offsets from `end` on.
+void forget_log_starts(Reading& reading, Offset end) {
+  for (Reading::Jump& jump : reading.jumps) {
+    if (jump.to > end) jump.log_start.reset();
+  }
+}
+
+bool is_by_reset_policy(Skip why) {
+  return why == Skip::kOutOfRange || why == Skip::kNoCommittedOffset ||
+         why == Skip::kOffsetsExpired || why == Skip::kOffsetsDeleted || why == Skip::kOffsetsLost;
+}
+
+void move_to(const Partition& partition, Reading& reading, Offset to, Skip why) {
+  if (reading.start && to > reading.reached) {
+    Reading::Jump& jump = reading.jumps.emplace_back(reading.reached, to, why);
+    if (is_by_reset_policy(why)) jump.log_start = partition.start;
+    if (to == reading.asked_commit && to > reading.last_commit) jump.log_end = reading.last_commit;
+  }
   const Offset settled = std::max(reading.last_commit, reading.last_position);
   if (why != Skip::kCommittedEarly && why != Skip::kSeek && why != Skip::kNewStart && to > settled)
     reading.resets.push_back({{}, settled, to});
@@ -165,6 +180,7 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   for (auto& [reader, reading] : partition.readings) {
     // After a loss the log ends before the reader's position, and what comes next is new to it.
     if (reading.next > end && shrinks) reading.lost_end = reading.next;
+    if (shrinks) forget_log_starts(reading, end);
     reading.next = std::min(reading.next, end);
     if (shrinks && reading.waiting) measure_oldest(reading, now);
     if (reading.next == end) end_wait(reading, now);
@@ -315,14 +331,14 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     why = reading.jumps.back().why;
   if (why == Skip::kOutOfRange && reading.wanted) {
     // Retention can overtake a reader that is still waiting for its first position.
-    if (!reading.start) move_to(reading, std::min(to, reading.end_when_wanted), why);
+    if (!reading.start) move_to(partition, reading, std::min(to, reading.end_when_wanted), why);
     if (to > reading.reached) {
       measure_oldest(reading, now);
       reading.overtaken = true;
     }
   }
-  move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why,
-          partition.start);
+  move_to(partition, reading, to,
+          why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
   reading.last_position = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
@@ -411,16 +427,21 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
-  reading.last_commit = offset;
+  reading.last_commit = reading.asked_commit = offset;
   if (!reading.start || offset > reading.reached)
-    move_to(reading, offset, why_committed(reader, ref, offset));
+    move_to(partition_at(ref), reading, offset, why_committed(reader, ref, offset));
 }
 
-void History::committed_beyond_end(ReaderId reader, PartitionRef ref, const Range& unwritten) {
-  std::vector<Range>& all = partition_at(ref).readings[reader].committed_unwritten;
-  if (all.empty() || all.back().next < unwritten.from || unwritten.from < all.back().from)
-    return all.push_back(unwritten);
-  all.back().next = std::max(all.back().next, unwritten.next);
+void History::take_back_commits(ReaderId reader, PartitionRef ref, Offset offset) {
+  Reading& reading = partition_at(ref).readings.at(reader);
+  const Offset kept = std::max({offset, reading.furthest, reading.last_position});
+  while (reading.reached > kept && !reading.jumps.empty()) {
+    Reading::Jump& last = reading.jumps.back();
+    const bool by_commit = last.why == Skip::kCommittedEarly || last.why == Skip::kOffsetsReset;
+    if (!by_commit || last.to != reading.reached) return;
+    reading.reached = last.to = std::max(last.from, kept);
+    if (last.from == last.to) reading.jumps.pop_back();
+  }
 }
 
 void History::offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Offset log_start) {
@@ -428,8 +449,8 @@ void History::offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Off
   // The reader would have gone back to where the log was truncated.
   if (partition_at(ref).truncated) reading.reached = std::min(reading.reached, reading.next);
   if (reading.start && log_start > reading.reached)
-    move_to(reading, std::min(offset, log_start), Skip::kOutOfRange);
-  move_to(reading, offset, Skip::kOffsetsReset);
+    move_to(partition_at(ref), reading, std::min(offset, log_start), Skip::kOutOfRange);
+  move_to(partition_at(ref), reading, offset, Skip::kOffsetsReset);
   committed(reader, ref, offset);
 }
 
@@ -453,7 +474,7 @@ void History::discovered(ReaderId reader, const std::string& topic, Instant sinc
 }
 
 void History::began(ReaderId reader, PartitionRef ref, Offset start) {
-  move_to(partition_at(ref).readings[reader], start, Skip::kNewStart);
+  move_to(partition_at(ref), partition_at(ref).readings[reader], start, Skip::kNewStart);
 }
 
 void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records) {
@@ -467,9 +488,11 @@ void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& recor
   for (auto jump = jumps.begin(); jump != jumps.end(); ++jump) {
     const Offset from = std::max(jump->from, records.from), to = std::min(jump->to, records.to);
     if (jump->why == Skip::kNewStart && from < to)
-      jump = jumps.insert(jump + 1, {from, to, records.why});
+      jump = jumps.insert(jump + 1, {from, to, records.why, {}, records.log_end});
   }
 }
+
+// ---- questions ----------------------------------------------------------------------------------
 
 const std::vector<PartitionRef>& History::partitions_of(const std::string& topic) const {
   static const std::vector<PartitionRef> none;

@@ -139,7 +139,9 @@ struct Reading {
   struct Jump {
     Offset from, to;
     Skip why = Skip::kUnknown;
-    std::optional<Offset> log_start = {};  // at that time, if the reader took a new position
+    // At that time, of a jump by auto.offset.reset. Empty once a truncation has reached into it.
+    std::optional<Offset> log_start = {};
+    std::optional<Offset> log_end = {};  // at the time of its commit, if that lay beyond it
   };
   bool wanted = false;
   bool positioned = false, committed = false;
@@ -154,10 +156,10 @@ struct Reading {
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset
   Offset last_commit;
+  Offset asked_commit;   // above last_commit if that is only where the log ended then
   Offset lost_end;       // of the records that it had got and the log has lost
   Offset last_position;  // at which a consumer began, or to which it was moved
   std::vector<Jump> jumps;
-  std::vector<Range> committed_unwritten;  // from the log's end to a commit beyond it
   std::vector<Range> resets;  // from its last commit to a position that no member had committed
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
@@ -320,8 +322,12 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
-  // It has committed the end of `unwritten`, while the log ended at its start.
-  void committed_beyond_end(ReaderId reader, PartitionRef ref, const Range& unwritten);
+  // Its last commit was for this offset, and counted only up to the end of the log.
+  void asked_to_commit(ReaderId reader, PartitionRef ref, Offset offset) {
+    partition_at(ref).readings[reader].asked_commit = offset;
+  }
+  // Its offset goes back. Records that only its commits had passed wait for it again.
+  void take_back_commits(ReaderId reader, PartitionRef ref, Offset offset);
   // A tool has committed for it. Unread records below `log_start` were out of range already.
   void offset_reset(ReaderId reader, PartitionRef ref, Offset offset, Offset log_start);
   // No consumer holds its position any more, and its group has only the offset `stored`. If that

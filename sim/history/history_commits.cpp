@@ -65,6 +65,4 @@ bool History::owes_commit(const Committer& who) const {
          (refused != refusals_.end() && refused->second.first >= waiter.last_success());
 }
 
-// ---- questions ----------------------------------------------------------------------------------
-
 }  // namespace logarium::history

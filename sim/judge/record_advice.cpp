@@ -35,60 +35,79 @@ class RecordAdviser {
       : outcome_(outcome), run_(run), addresses_(scenario::client_addresses(run.plan().model)) {}
 
   void add_removals(const Evidence& evidence) {
-    std::map<std::string, Removers> by_topic;
     for (const auto& [ref, partition] : run_.history().partitions()) {
       for (const auto& [reader, reading] : partition.readings) {
         for (const history::Reading::Jump& jump : reading.jumps)
-          add_removers(ref, jump, by_topic[partition.topic]);
+          add_removers(ref, jump, removers_[partition.topic]);
       }
     }
-    for (const auto& [topic, removers] : by_topic) {
-      const auto has_skips = [&name = topic](const Records::Consumer& one) {
-        return one.account.topic == name && skipped_for(one, Skip::kOutOfRange) > 0;
-      };
-      if (!evidence.covers(topic) || std::ranges::none_of(outcome_.records.consumers, has_skips))
-        continue;
-      if (removers.on_request) {
-        outcome_.remarks.push_back(fmt::format(
-            "DeleteRecords removed records of {} before a consumer had read them", topic));
+    for (const auto& [topic, removers] : removers_) {
+      std::int64_t out_of_range = 0, still_in_log = 0;
+      for (const Records::Consumer& one : outcome_.records.consumers) {
+        if (one.account.topic != topic) continue;
+        out_of_range += skipped_for(one, Skip::kOutOfRange);
+        still_in_log += one.account.reset_past;
+      }
+      if (!evidence.covers(topic) || out_of_range == 0) continue;
+      const bool all_read = out_of_range == still_in_log && sees_log_starts();
+      const char* when =
+          all_read ? "that a consumer was to read again" : "before a consumer had read them";
+      for (const std::string_view action : removers.actions) {
+        outcome_.remarks.push_back(fmt::format("{} removed records of {} {}", action, topic, when));
       }
       if (removers.limits.empty()) continue;
-      std::set<std::string> texts;
-      for (const auto& [name, value] : removers.limits) {
-        texts.insert(fmt::format("{}={}", name, value));
-        const std::int64_t more = name.ends_with(".ms") ? beyond_run(value, 1) : 10 * value;
-        advise("skipped", kRetention, {"topic:" + topic + ':', name, text(value), text(more)});
+      for (const Limits* limits : {&removers.limits, &removers.next_limits}) {
+        for (const auto& [name, value] : *limits) {
+          const std::int64_t more = name.ends_with(".ms") ? beyond_run(value, 1) : 10 * value;
+          advise("skipped", kRetention, {"topic:" + topic + ':', name, text(value), text(more)});
+        }
       }
-      outcome_.remarks.push_back(
-          fmt::format("retention deleted records of {} before a consumer had read them ({})", topic,
-                      fmt::join(texts, ", ")));
+      std::set<std::string> texts;
+      for (const auto& [name, value] : removers.limits)
+        texts.insert(fmt::format("{}={}", name, value));
+      outcome_.remarks.push_back(fmt::format("retention deleted records of {} {} ({})", topic, when,
+                                             fmt::join(texts, ", ")));
     }
   }
 
+  // REQUIRES: add_removals() has been called.
   void add_resets() {
     std::set<std::string> notes;
+    const char* expiry = nullptr;  // the advice that offsets.retention.minutes belongs to
     for (const Records::Consumer& one : outcome_.records.consumers) {
+      // Then neither a kept offset nor kept records would help alone.
+      const bool overtaken = skipped_for(one, Skip::kOutOfRange) > 0;
+      const Removers& removers = removers_[one.account.topic];
+      const bool out_of_range_anyway =
+          overtaken && (!removers.actions.empty() || removers.limits.empty());
+      bool lacks_offset = skipped_for(one, Skip::kNoCommittedOffset) > 0 ||
+                          (overtaken && (skipped_for(one, Skip::kOffsetsDeleted) > 0 ||
+                                         skipped_for(one, Skip::kOffsetsLost) > 0));
       if (skipped_for(one, Skip::kOffsetsExpired) > 0) {
-        // With its offsets kept, the group would still be out of range.
-        const bool overtaken = skipped_for(one, Skip::kOutOfRange) > 0;
-        advise_on_expiry("skipped", overtaken ? kRetention : kOffsetsRetention);
         notes.insert(
             fmt::format("group {} skipped records of {}: its committed offsets had expired "
                         "(offsets.retention.minutes), so auto.offset.reset moved it ahead",
                         printable(one.reader.group), one.account.topic));
+        if (out_of_range_anyway) {
+          lacks_offset = true;
+        } else if (overtaken || expiry == nullptr) {
+          expiry = overtaken ? kRetention : kOffsetsRetention;
+        }
       }
-      // The log starts of Apache Kafka are observed too late to tell.
-      const bool passed = one.account.reset_past > 0 && run_.world().options().foreign == nullptr;
+      const bool passed = one.account.reset_past > 0 && sees_log_starts();
       if (passed) {
         notes.insert(fmt::format(
             "{} of the records of {} that {} skipped were still in the log: its offset was out of "
             "range, and auto.offset.reset did not move it to the start",
             one.account.reset_past, one.account.topic, printable(one.reader.name)));
       }
-      if (!passed && skipped_for(one, Skip::kNoCommittedOffset) == 0) continue;
-      for (const history::ClientId client : one.reader.clients)
-        advise_client("skipped", client, "auto.offset.reset", "latest", "earliest");
+      if (!passed && !lacks_offset) continue;
+      for (const history::ClientId client : one.reader.clients) {
+        advise_client("skipped", client, "auto.offset.reset", "latest", "earliest",
+                      out_of_range_anyway || (overtaken && lacks_offset) ? kRetention : "client");
+      }
     }
+    if (expiry != nullptr) advise_on_expiry("skipped", expiry);
     for (const auto& [where, why] : run_.clients().rereads()) {
       const auto& [reader, ref] = where;
       const history::Deliveries::Repeats& repeats =
@@ -188,26 +207,42 @@ class RecordAdviser {
   }
 
  private:
+  // Those of Apache Kafka are observed too late to tell what was still in the log.
+  [[nodiscard]] bool sees_log_starts() const { return run_.world().options().foreign == nullptr; }
+
+  using Limits = std::set<std::pair<std::string, std::int64_t>>;
   // What removed records that a reader had yet to get.
   struct Removers {
-    std::set<std::pair<std::string, std::int64_t>> limits;
-    bool on_request = false;
+    Limits limits;
+    Limits next_limits;                  // that may apply once those are raised
+    std::set<std::string_view> actions;  // that no setting prevents
   };
   // A limit does not count for records that DeleteRecords would have removed anyway.
   void add_removers(PartitionRef ref, const history::Reading::Jump& jump, Removers& out) const {
-    if (jump.why != Skip::kOutOfRange && !(jump.log_start > jump.from)) return;
+    const bool began_below_start = jump.log_start && jump.from < *jump.log_start;
+    if (!began_below_start && jump.why != Skip::kOutOfRange) return;
     const RetentionClues& clues = run_.retention();
-    const Offset to = jump.log_start > jump.from ? std::min(jump.to, *jump.log_start) : jump.to;
+    const Offset to = began_below_start ? std::min(jump.to, *jump.log_start) : jump.to;
     Offset from = jump.from;
     if (const auto starts = clues.deleted_on_request.find(ref);
         starts != clues.deleted_on_request.end()) {
       const auto above = starts->second.upper_bound(to);
       if (above != starts->second.begin()) from = std::max(from, *std::prev(above));
     }
-    out.on_request = out.on_request || from > jump.from;
+    if (from > jump.from) out.actions.insert("DeleteRecords");
     if (from >= to || !clues.deletions.contains(ref)) return;
     for (const RetentionClues::Deletions& one : clues.deletions.at(ref)) {
-      if (one.first_end <= to && one.last_end > from) out.limits.emplace(one.setting, one.value);
+      using By = RetentionClues::Deletions::By;
+      if (one.first_end > to || one.last_end <= from) continue;
+      if (one.by == By::kFault) {
+        out.actions.insert("the fault `expire`");
+        continue;
+      }
+      const bool by_time = one.by == By::kTime;
+      if (by_time || (one.retention_ms >= 0 && one.retention_ms < outcome_.simulated.whole_ms()))
+        (by_time ? out.limits : out.next_limits).emplace("retention.ms", one.retention_ms);
+      if (one.retention_bytes >= 0)
+        (by_time ? out.next_limits : out.limits).emplace("retention.bytes", one.retention_bytes);
     }
   }
 
@@ -233,11 +268,11 @@ class RecordAdviser {
   }
 
   void advise_client(const std::string& count, history::ClientId client, std::string name,
-                     std::string from, std::string to) {
+                     std::string from, std::string to, const std::string& reason = "client") {
     const auto& clients = run_.driver().roster().client_of;
     const auto entry = clients.find(NodeIndex(client));
     if (entry == clients.end()) return;
-    advise(count, "client",
+    advise(count, reason,
            {"client:" + addresses_[entry->second] + ':', std::move(name), std::move(from),
             std::move(to)});
   }
@@ -252,6 +287,7 @@ class RecordAdviser {
   Outcome& outcome_;
   const Run& run_;
   std::vector<std::string> addresses_;
+  std::map<std::string, Removers> removers_;                           // by topic
   std::map<std::pair<std::string, std::string>, std::size_t> places_;  // in `record_advice`
 };
 

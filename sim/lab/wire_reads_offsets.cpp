@@ -184,9 +184,13 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
   cover_predecessors(reader, ref, stored, offset);
   const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
   const auto start = starts_.find({reader, ref});
-  if (start != starts_.end() &&
-      history().readers()[reader].reads_for_group(history().partitions().at(ref).topic))
-    history().owed(reader, ref, {from, offset, start->second.why});
+  if (start == starts_.end() ||
+      !history().readers()[reader].reads_for_group(history().partitions().at(ref).topic))
+    return;
+  history::Reading::Jump passed{from, offset, start->second.why};
+  if (const auto early = beyond_end_.find({group, ref}); early != beyond_end_.end())
+    passed.log_end = early->second.end;
+  history().owed(reader, ref, passed);
 }
 
 // A consumer that works for its group and found no valid offset has passed records, whether it
@@ -271,17 +275,22 @@ void WireReads::store(const Commit& commit) {
     overtaken_.try_emplace({group, ref}, earlier.mapped());
   if (asked > offset) {
     beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
-    history().committed_beyond_end(reader, ref, {{}, offset, asked});
     // It still stands if the next commit is that of a transaction which turns out to be fenced.
     unconfirmed.emplace(asked, commit);
   }
   namesakes_.committed(group, ref, offset);
   const history::Reading* reading = history().reading(reader, ref);
+  if (reading != nullptr && asked < reading->last_commit)
+    history().take_back_commits(reader, ref, asked);
   const auto own = alone_.find(client);
   const bool ahead = reading != nullptr && offset > reading->next;
   const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
-  if (!maybe_tool || !ahead || reads) return history().committed(reader, ref, offset);
-  history().offset_reset(reader, ref, offset, run_.suite().state().find(ref)->ghost_start);
+  if (!maybe_tool || !ahead || reads) {
+    history().committed(reader, ref, offset);
+  } else {
+    history().offset_reset(reader, ref, offset, run_.suite().state().find(ref)->ghost_start);
+  }
+  history().asked_to_commit(reader, ref, asked);
 }
 
 template <class Request, class Response>

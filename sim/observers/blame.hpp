@@ -270,8 +270,8 @@ class Blame {
   [[nodiscard]] bool is_active(NodeId broker) const;
   [[nodiscard]] bool all_replicas_run(const PartitionState& partition) const;
   [[nodiscard]] bool reaches_any(NodeIndex client) const;
-  [[nodiscard]] bool is_isolated(
-      NodeIndex client) const;  // by network partitions, from all brokers
+  // Network partitions separate it from all brokers that run.
+  [[nodiscard]] bool is_isolated(NodeIndex client) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
   [[nodiscard]] bool loses_session(NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(const PartitionState& partition) const;

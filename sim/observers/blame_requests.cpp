@@ -237,9 +237,12 @@ bool Blame::reaches_any(NodeIndex client) const {
 
 // Then no timeout helps, since the client has nobody else to turn to.
 bool Blame::is_isolated(NodeIndex client) const {
-  return std::ranges::all_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
+  const auto is_cut_off = [&](NodeIndex one) {
     return obstacle(client, one) == world::Obstacle::kPartition;
-  });
+  };
+  const auto is_in_reach = [&](NodeIndex one) { return runs(one) && !is_cut_off(one); };
+  const auto& brokers = scene_.driver.roster().brokers;
+  return std::ranges::none_of(brokers, is_in_reach) && std::ranges::any_of(brokers, is_cut_off);
 }
 
 // A client that reaches no broker cannot learn their new addresses until it bootstraps again.

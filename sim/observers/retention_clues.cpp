@@ -99,16 +99,19 @@ void add_limit(const Scene& scene, NodeIndex broker, const note::SegmentDeleted&
   const log::Config& config = *held.topic().log;
   const std::int64_t age =
       scene.world.clock(broker).wall.unix_ms() - deleted.largest_timestamp.unix_ms();
+  using By = RetentionClues::Deletions::By;
   const bool by_size = deleted.cause == note::DeleteCause::kSize;
-  const bool by_time = deleted.cause == note::DeleteCause::kTime && config.retention_ms >= 0 &&
-                       age >= config.retention_ms;
-  if (!by_size && !by_time) return;
-  const RetentionClues::Deletions one{by_size ? "retention.bytes" : "retention.ms",
-                                      by_size ? config.retention_bytes : config.retention_ms,
-                                      deleted.next, deleted.next};
+  if (!by_size && deleted.cause != note::DeleteCause::kTime) return;
+  const bool old = config.retention_ms >= 0 && age >= config.retention_ms;
+  const RetentionClues::Deletions one{by_size ? By::kSize
+                                      : old   ? By::kTime
+                                              : By::kFault,
+                                      config.retention_ms, config.retention_bytes, deleted.next,
+                                      deleted.next};
   std::vector<RetentionClues::Deletions>& all = out.deletions[deleted.partition];
-  if (all.empty() || all.back().last_end != deleted.base || all.back().setting != one.setting ||
-      all.back().value != one.value)
+  if (all.empty() || all.back().last_end != deleted.base || all.back().by != one.by ||
+      all.back().retention_ms != one.retention_ms ||
+      all.back().retention_bytes != one.retention_bytes)
     all.push_back(one);
   all.back().last_end = deleted.next;
 }

@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -42,10 +41,11 @@ struct RetentionClues {
   std::map<std::pair<PartitionRef, NodeIndex>, EarlyStart> of_followers;
   // Topics whose records expired early because of their own timestamps.
   std::set<std::string> old_timestamps;
-  // Adjacent segments that leaders have deleted for one limit.
+  // Adjacent segments that leaders have deleted for one reason, under the same limits.
   struct Deletions {
-    std::string_view setting;
-    std::int64_t value = 0;
+    enum class By : std::uint8_t { kTime, kSize, kFault };
+    By by = By::kTime;
+    std::int64_t retention_ms = -1, retention_bytes = -1;
     Offset first_end, last_end;
   };
   std::map<PartitionRef, std::vector<Deletions>> deletions;

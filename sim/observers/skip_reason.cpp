@@ -13,6 +13,9 @@ history::Skip missing_offset(const checkers::ClusterState& state, const history:
   const bool lost = stored != nullptr && stored->last_written &&
                     checkers::forgotten(state, *group, stored->last_written->event);
   if (lost) return history::Skip::kOffsetsLost;
+  // A commit of -1 takes the offset away.
+  if (stored != nullptr && stored->last_written && stored->last_written->offset < Offset(0))
+    return history::Skip::kNoCommittedOffset;
   // The history has no commits of transactions.
   const bool removed = stored != nullptr && stored->stamp && !stored->last_written;
   if (removed && stored->deleted) return history::Skip::kOffsetsDeleted;

@@ -369,5 +369,38 @@ def test_observer_of_another_group_with_the_same_client_id_skips_nothing():
         has(lab.judge()['counts'], skipped=0, lag=10)
 
 
+@with_each(0, 3)
+def test_tool_that_sets_the_first_offset_for_assign_is_no_reader(later):
+    with Lab() as lab:
+        place(lab, range(10))
+        lab.client('tool').commit(NO_MEMBER, 0)
+        turn(lab, 'first', STORED, 10)
+        place(lab, range(later))
+        has(lab.judge()['counts'], skipped=0, undelivered=later, lag=later)
+
+
+def test_successor_names_a_commit_beyond_the_end():
+    with Lab() as lab:
+        place(lab, range(10))
+        turn(lab, 'first', STORED, 10)
+        lab.client('first').commit(NO_MEMBER, 11)
+        place(lab, range(10))
+        turn(lab, 'second', STORED, 9)
+        expect(lab, {'committed beyond the end of the log': 1})
+
+
+def test_commit_of_minus_one_is_no_expiry():
+    with Lab() as lab:
+        half_read(lab)
+        hand = lab.client('first')
+        hand.commit(NO_MEMBER, -1)
+        hand.ask_coordinator('billing', 'OffsetFetch', 3,
+                             Topics=[{'Name': 'orders', 'PartitionIndexes': [0]}])
+        place(lab, range(1))
+        hand.fetch(20)
+        hand.commit(NO_MEMBER, 21)
+        expect(lab, {'no committed offset and auto.offset.reset=latest': 10})
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -313,10 +313,40 @@ def test_records_that_were_written_after_the_commit_that_skips_them(case):
             fill(shop, 1)
         billing.commit(member, 3)
         fill(shop, 4 - at_commit)
+        billing.ask_coordinator('billing', 'OffsetFetch', 3,
+                                Topics=[{'Name': 'orders', 'PartitionIndexes': [0]}])
         billing.fetch(3)
         billing.commit(member, 4)
         (group,) = lab.judge()['records']['consumers']
         same(group['skip_reasons'], reasons)
+
+
+def test_a_commit_beyond_the_end_that_was_corrected_explains_no_later_skip():
+    with Lab() as lab:
+        shop, billing = lab.client(), lab.client('billing-1')
+        fill(shop, 1)
+        member = billing.join()
+        billing.fetch(0)
+        for offset in 4, 1:
+            billing.commit(member, offset)
+        fill(shop, 3)
+        billing.commit(member, 4)
+        (group,) = lab.judge()['records']['consumers']
+        same(group['skip_reasons'], {TOO_EARLY: 3})
+
+
+@with_each(([5], 4, 0), ([5, 1], 0, 4), ([5, 3], 2, 2), ([3, 5, 1], 0, 4), ([5, 0], 0, 4))
+def test_records_wait_again_when_the_commit_that_passed_them_is_taken_back(case):
+    commits, skipped, undelivered = case
+    with Lab() as lab:
+        shop, billing = lab.client(), lab.client('billing-1')
+        fill(shop, 1)
+        member = billing.join()
+        billing.fetch(0)
+        fill(shop, 4)
+        for offset in commits:
+            billing.commit(member, offset)
+        has(lab.judge()['counts'], skipped=skipped, undelivered=undelivered)
 
 
 @with_each((1, False), (2, True))

@@ -8,6 +8,7 @@ from verdict_test import COMMITTED, Case, call, member, producer, reader_in, run
 
 EXPIRY = {'config': {'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': '5s'}}
 AWAY = [{'at': '20s', 'for': '100s', 'leave': 'members(g)'}]
+QUICK_RETENTION = {'log.retention.check.interval.ms': '1s', 'log.initial.task.delay.ms': '1s'}
 SLOW = producer(rate='10/s')
 
 
@@ -70,8 +71,7 @@ class Removals(Case):
     """The group is away from 20 s to 120 s, while 10 records a second are written."""
 
     def away(self, retention, start, *options, config=None, faults=()):
-        config = {'log.retention.check.interval.ms': '1s', 'log.initial.task.delay.ms': '1s',
-                  **(config or {})}
+        config = QUICK_RETENTION | (config or {})
         topic = {'name': 't', 'config': {'retention.ms': retention, 'segment.ms': '1s'}}
         return run('--explain', *options, cluster={'config': config}, topics=[topic],
                    duration='170s', faults=[*AWAY, *faults],
@@ -107,6 +107,74 @@ class Removals(Case):
         self.assertIn('(retention.ms=30000)', str(result['remarks']))
         self.assertEqual(self.tried(result), {('retention.ms', 'offsets.retention.minutes'): 0})
 
+    def test_expired_offsets_and_delete_records_leave_only_the_reset_policy(self):
+        result = self.away('1h', 'latest', config=EXPIRY['config'],
+                           faults=[{'at': '60s', 'delete records': 't-0'}])
+        removed = reader_in(result)['skip_reasons']['offset out of range']
+        self.assertAlmostEqual(removed, 400, delta=5)
+        self.assertEqual(self.tried(result), {('auto.offset.reset',): removed})
+
+    def test_retention_is_tried_with_the_reset_policy_if_the_group_has_never_committed(self):
+        reader = member(config={'auto.commit.interval.ms': 60000}, **{'from': 'latest'})
+        result = run('--explain', cluster={'config': QUICK_RETENTION}, duration='170s',
+                     topics=[{'name': 't', 'config': {'retention.ms': '30s', 'segment.ms': '1s'}}],
+                     clients=[SLOW, reader],
+                     faults=[{'at': '20s', 'for': '100s', 'crash': 'members(g)'}])
+        self.assertEqual(self.tried(result), {('retention.ms', 'auto.offset.reset'): 0})
+
+    def test_an_earlier_unclean_election_changes_no_cause(self):
+        sessions = {'broker.session.timeout.ms': 2000, 'broker.heartbeat.interval.ms': 500}
+        result = self.away('30s', 'latest', '--set', 'topic:unclean.leader.election.enable=true',
+                           config=EXPIRY['config'] | sessions,
+                           faults=[{'at': '4s', 'for': '5s', 'crash': 'follower(t-0)[0]'},
+                                   {'at': '4s', 'for': '5s', 'crash': 'follower(t-0)[1]'},
+                                   {'at': '8s', 'for': '6s', 'crash': 'leader(t-0)'}])
+        self.assertGreater(result['counts']['lost'], 0)
+        self.assertGreater(reader_in(result)['skip_reasons']['offset out of range'], 600)
+        self.assertIn('(retention.ms=30000)', str(result['remarks']))
+
+    def test_compacted_records_do_not_count_as_still_in_the_log(self):
+        config = {'segment.ms': '1s', 'cleanup.policy': 'compact,delete',
+                  'min.cleanable.dirty.ratio': 0.01}
+        earliest, latest = (
+            run(cluster={'config': QUICK_RETENTION | {'log.cleaner.backoff.ms': '1s'}},
+                topics=[{'name': 't', 'config': config}], duration='170s',
+                clients=[producer(rate='10/s', keys={'uniform': [0, 9]}), member(**{'from': start})],
+                faults=[*AWAY, {'at': '25s', 'delete records': 't-0'}])
+            for start in ('earliest', 'latest'))
+        saved = (latest['counts']['skipped'] - earliest['counts']['skipped']
+                 - reader_in(earliest)['compacted'])
+        note = next(one for one in latest['remarks'] if 'still in the log' in one)
+        self.assertTrue(0 < int(note.split()[0]) <= saved, (note, saved))
+
+    def test_both_retention_limits_are_raised_together(self):
+        for retention, size, named in ('10s', 30_000, 'ms'), ('60s', 30_000, 'bytes'):
+            result = self.away(retention, 'earliest', '--set', f'topic:retention.bytes={size}')
+            self.assertRegex(str(result['remarks']), rf'read them \(retention.{named}=\d+\)')
+            ((names, after),) = self.tried(result).items()
+            self.assertEqual((sorted(names), after), (['retention.bytes', 'retention.ms'], 0))
+
+    def test_an_expire_fault_is_named_in_place_of_the_limits(self):
+        result = self.away('150s', 'earliest',
+                           faults=[{'at': '60s', 'expire': {'retention': 't', 'by': '150s'}}])
+        self.assertAlmostEqual(result['counts']['skipped'], 400, delta=25)
+        self.assertIn('the fault `expire` removed records of t', str(result['remarks']))
+        self.assertEqual(self.tried(result), {})
+
+    def test_removed_records_that_the_group_had_read_are_not_called_unread(self):
+        reader = member(config={'auto.commit.interval.ms': 10000}, **{'from': 'latest'})
+        for before, words in (170, 'that a consumer was to read again'), (240, 'before a consumer'):
+            result = run(duration='60s', topics=[{'name': 't'}], clients=[SLOW, reader], faults=[
+                {'at': '19s', 'for': '20s', 'crash': 'members(g)'},
+                {'at': '30s', 'delete records': {'partition': 't-0', 'before': before}}])
+            self.assertIn('DeleteRecords removed records of t ' + words, str(result['remarks']))
+
+    def test_retention_is_tried_with_the_reset_policy_behind_delete_records(self):
+        result = self.away('30s', 'latest', faults=[{'at': '25s', 'delete records': 't-0'}])
+        ((names, after),) = self.tried(result).items()
+        self.assertEqual(names, ('retention.ms', 'auto.offset.reset'))
+        self.assertAlmostEqual(after, 50, delta=5)
+
     def test_retention_is_not_named_for_records_that_delete_records_takes_anyway(self):
         for at, decides in ('119s', False), ('25s', True):
             result = self.away('80s', 'earliest', faults=[{'at': at, 'delete records': 't-0'}])
@@ -141,13 +209,14 @@ class Waits(Case):
 
     def test_no_timeout_helps_a_client_that_is_cut_off_from_all_brokers(self):
         for how, to, named in (('stop', 'brokers', False), ('crash', 'brokers', False),
+                               ('power loss', ['broker(2)', 'broker(3)'], False),
                                ('stop', 'broker(1)', True)):
             cut = {'from': 'client(p-1)', 'to': to}
             result = run('--explain', duration='80s', clients=[producer(name='p', rate='20/s')],
                          topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
                          faults=[{'at': '10s', 'for': '40s', how: 'broker(1)'},
                                  {'at': '10s', 'for': '32s', 'cut': cut}])
-            cause = self.wait(result, 'without_writes', 29, 40, 'leader not reached',
+            cause = self.wait(result, 'without_writes', 29, 40, '',
                               'request.timeout.ms' if named else '')
             self.assertEqual([one['effect'] for one in result['experiments']], [True] * named, cause)
 
