@@ -139,7 +139,8 @@ class Removals(Case):
         earliest, latest = (
             run(cluster={'config': QUICK_RETENTION | {'log.cleaner.backoff.ms': '1s'}},
                 topics=[{'name': 't', 'config': config}], duration='170s',
-                clients=[producer(rate='10/s', keys={'uniform': [0, 9]}), member(**{'from': start})],
+                clients=[producer(rate='10/s', keys={'uniform': [0, 9]}),
+                         member(**{'from': start})],
                 faults=[*AWAY, {'at': '25s', 'delete records': 't-0'}])
             for start in ('earliest', 'latest'))
         saved = (latest['counts']['skipped'] - earliest['counts']['skipped']
@@ -218,7 +219,8 @@ class Waits(Case):
                                  {'at': '10s', 'for': '32s', 'cut': cut}])
             cause = self.wait(result, 'without_writes', 29, 40, '',
                               'request.timeout.ms' if named else '')
-            self.assertEqual([one['effect'] for one in result['experiments']], [True] * named, cause)
+            self.assertEqual([one['effect'] for one in result['experiments']],
+                             [True] * named, cause)
 
     def test_transactions_that_end_in_time_are_not_blamed_on_their_timeout(self):
         writer = producer(name='tx', rate='20/s', config={'transaction.timeout.ms': 10000},
