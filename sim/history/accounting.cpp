@@ -280,31 +280,37 @@ bool is_furthest_of_group(const History& history, const Partition& partition, Re
   });
 }
 
-// Whether a group without members has only been given the offset from which a consumer with
-// assign() then went on. Its records are that consumer's.
-bool is_only_seeded(const History& history, const Partition& partition, ReaderId id) {
+// The offset from which another reader of its group answers for the records that this one has left.
+std::optional<Offset> start_of_successor(const History& history, const Partition& partition,
+                                         ReaderId id) {
   const Reader& reader = history.readers()[id];
   const Reading& own = partition.readings.at(id);
-  if (!reader.joins || own.wanted_at != kNever || own.positioned || !own.jumps.empty())
-    return false;
-  return std::ranges::any_of(partition.readings, [&](const auto& one) {
-    const Reader& other = history.readers()[one.first];
-    return !other.joins && other.group == reader.group && other.reads_for_group(partition.topic) &&
-           one.second.start && one.second.start <= own.start;
-  });
+  if (own.wanted || reader.group.empty() || !reader.reads_for_group(partition.topic))
+    return std::nullopt;
+  std::optional<Offset> out;
+  for (const auto& [other_id, theirs] : partition.readings) {
+    const Reader& other = history.readers()[other_id];
+    const bool follows = !own.positioned || theirs.wanted ||
+                         std::pair(theirs.reached, other_id) > std::pair(own.reached, id);
+    if (follows && theirs.positioned && theirs.start && other.group == reader.group &&
+        other.reads_for_group(partition.topic))
+      out = std::min(out.value_or(*theirs.start), *theirs.start);
+  }
+  return out;
 }
+
+// The part of a reader among those of its group.
+struct Share {
+  bool furthest = false;
+  std::optional<Offset> successor;
+};
 
 // Finds the fate of each record of one partition for one reader.
 class FateFinder {
  public:
   FateFinder(PartitionRef ref, const Partition& partition, const Log& log, const Reading& reading,
-             bool furthest_of_group, ReaderAccount& out)
-      : ref_(ref),
-        partition_(partition),
-        log_(log),
-        reading_(reading),
-        furthest_of_group_(furthest_of_group),
-        out_(out) {}
+             Share share, ReaderAccount& out)
+      : ref_(ref), partition_(partition), log_(log), reading_(reading), share_(share), out_(out) {}
 
   void add(const Stored& run, const Reader& reader, const Deliveries& of_group) {
     const bool aborted = run.kind == Stored::Kind::kAborted;
@@ -317,7 +323,7 @@ class FateFinder {
         std::tie(state, end) = of_group.at({rest.epoch, rest.from, end});
         fate = state == Deliveries::State::kUndelivered  ? &undelivered(run, rest.from, end)
                : below(rest.from, reading_.reached, end) ? &out_.before_start
-                                                         : &out_.pending;
+                                                         : &left(rest.from, end, out_.pending);
       } else if (state == Deliveries::State::kAbandoned) {
         fate = &abandoned(run, rest.from, end);
       }
@@ -331,6 +337,11 @@ class FateFinder {
   static bool below(Offset offset, Offset limit, Offset& end) {
     if (offset < limit) end = std::min(end, limit);
     return offset < limit;
+  }
+
+  // The column of a record that the reader has not reached: `own`, unless it is its successor's.
+  std::int64_t& left(Offset offset, Offset& end, std::int64_t& own) {
+    return !share_.successor || below(offset, *share_.successor, end) ? own : out_.before_start;
   }
 
   // Whether compaction may have removed it before the reader came by.
@@ -407,16 +418,16 @@ class FateFinder {
         return out_.before_start;
       const bool ahead =
           !placed || !below(offset, std::max(reading_.furthest, reading_.first_position), end);
-      if (ahead && (wanted || furthest_of_group_)) return skipped(Skip::kOutOfRange, offset);
+      if (ahead && (wanted || share_.furthest)) return skipped(Skip::kOutOfRange, offset);
     }
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
       if (const Reading::Jump* jump = commit_past(offset, end))
         return jumped_over(*jump, offset, end);
-      if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
+      if ((wanted || share_.furthest) && below(offset, log_.start, end))
         return skipped(Skip::kOutOfRange, offset);
-      return partition_.deleted ? out_.deleted : out_.pending;
+      return left(offset, end, partition_.deleted ? out_.deleted : out_.pending);
     }
     // The newest jump counts: a reader may have gone back since an older one.
     for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {
@@ -439,7 +450,7 @@ class FateFinder {
   const Partition& partition_;
   const Log& log_;
   const Reading& reading_;
-  bool furthest_of_group_;
+  Share share_;
   ReaderAccount& out_;
 };
 
@@ -467,7 +478,12 @@ Accounts account(const History& history, const ReadBack& read_back) {
     const Matcher matched(ref, partition, log, out);
     Handovers handovers(history, partition);
     for (const auto& [reader, reading] : partition.readings) {
-      if (is_only_seeded(history, partition, reader)) continue;
+      const Share share{is_furthest_of_group(history, partition, reader),
+                        start_of_successor(history, partition, reader)};
+      // A tool has only set the offset from which its successor went on.
+      if (share.successor && share.successor <= reading.start && reading.wanted_at == kNever &&
+          reading.jumps.empty())
+        continue;
       ReaderAccount& one = readers[{reader, partition.topic}];
       one.reader = reader;
       one.topic = partition.topic;
@@ -479,8 +495,7 @@ Accounts account(const History& history, const ReadBack& read_back) {
         one.repeats.without_change += repeats.without_change;
         one.repeats.doubtful += repeats.doubtful;
       }
-      FateFinder finder(ref, partition, log, reading,
-                        is_furthest_of_group(history, partition, reader), one);
+      FateFinder finder(ref, partition, log, reading, share, one);
       const Reader& who = history.readers()[reader];
       const Deliveries& of_group = handovers.delivered[who.group];
       for (const Stored& run : matched.runs) finder.add(run, who, of_group);

@@ -51,11 +51,12 @@ bool is_by_reset_policy(Skip why) {
          why == Skip::kOffsetsExpired || why == Skip::kOffsetsDeleted || why == Skip::kOffsetsLost;
 }
 
-void move_to(const Partition& partition, Reading& reading, Offset to, Skip why) {
+void move_to(const Partition& partition, Reading& reading, Offset to, Skip why,
+             std::optional<Offset> log_end = {}) {
   if (reading.start && to > reading.reached) {
     Reading::Jump& jump = reading.jumps.emplace_back(reading.reached, to, why);
     if (is_by_reset_policy(why)) jump.log_start = partition.start;
-    if (to == reading.asked_commit && to > reading.last_commit) jump.log_end = reading.last_commit;
+    jump.log_end = log_end;
   }
   const Offset settled = std::max(reading.last_commit, reading.last_position);
   if (why != Skip::kCommittedEarly && why != Skip::kSeek && why != Skip::kNewStart && to > settled)
@@ -316,7 +317,8 @@ void History::handed_over(ReaderId reader, PartitionRef ref, Instant at) {
   unassigned(reader, ref, at);
 }
 
-void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
+void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now,
+                         std::optional<Offset> log_end) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
   if (why == Skip::kRecreated && to > partition.end) {
@@ -338,7 +340,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     }
   }
   move_to(partition, reading, to,
-          why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
+          why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why, log_end);
   reading.last_position = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
@@ -427,7 +429,7 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
-  reading.last_commit = reading.asked_commit = offset;
+  reading.last_commit = offset;
   if (!reading.start || offset > reading.reached)
     move_to(partition_at(ref), reading, offset, why_committed(reader, ref, offset));
 }

@@ -156,7 +156,6 @@ struct Reading {
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset
   Offset last_commit;
-  Offset asked_commit;   // above last_commit if that is only where the log ended then
   Offset lost_end;       // of the records that it had got and the log has lost
   Offset last_position;  // at which a consumer began, or to which it was moved
   std::vector<Jump> jumps;
@@ -305,8 +304,9 @@ class History {
   void unassigned(ReaderId reader, PartitionRef ref, Instant now);
   // The same, and its records have waited until another reader took them over.
   void handed_over(ReaderId reader, PartitionRef ref, Instant at);
-  // `why` is the reason if it passes records.
-  void positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now);
+  // `why` is the reason if it passes records. `log_end` is that of Reading::Jump.
+  void positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now,
+                  std::optional<Offset> log_end = {});
   struct Delivery {
     ReaderId reader = 0;
     ClientId client = 0;
@@ -322,10 +322,6 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
-  // Its last commit was for this offset, and counted only up to the end of the log.
-  void asked_to_commit(ReaderId reader, PartitionRef ref, Offset offset) {
-    partition_at(ref).readings[reader].asked_commit = offset;
-  }
   // Its offset goes back. Records that only its commits had passed wait for it again.
   void take_back_commits(ReaderId reader, PartitionRef ref, Offset offset);
   // A tool has committed for it. Unread records below `log_start` were out of range already.

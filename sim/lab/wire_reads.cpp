@@ -426,7 +426,8 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
   const Offset passed = std::min(to, read_by_peers(id, ref));
   if (!first && passed > reading->reached)
     history().positioned(id, ref, passed, Skip::kNewStart, now);
-  history().positioned(id, ref, to, anew ? Skip::kNewStart : why, now);
+  history().positioned(id, ref, to, anew ? Skip::kNewStart : why, now,
+                       end_at_commit(reader.group, ref, to));
 }
 
 void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked) {

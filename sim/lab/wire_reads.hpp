@@ -194,6 +194,9 @@ class WireReads {
   void begin_without_fetch(history::ReaderId reader, PartitionRef ref, Offset commit);
   // Whether the group has neither subscribed to the partition nor fetched it.
   [[nodiscard]] bool is_foreign(history::ReaderId reader, PartitionRef ref);
+  // Where the log ended when the group last committed, if that was for `offset` and beyond it.
+  [[nodiscard]] std::optional<Offset> end_at_commit(const std::string& group, PartitionRef ref,
+                                                    Offset offset) const;
   [[nodiscard]] bool has_passed(const EarlyCommit& commit, PartitionRef ref) const;
   void store(const Commit& commit);
   // Whether a real consumer had the reader's position, and its connection is closed.

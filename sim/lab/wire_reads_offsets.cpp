@@ -253,6 +253,13 @@ bool WireReads::is_foreign(history::ReaderId id, PartitionRef ref) {
          (reading == nullptr || (!reading->start && reading->wanted_at == kNever));
 }
 
+std::optional<Offset> WireReads::end_at_commit(const std::string& group, PartitionRef ref,
+                                               Offset offset) const {
+  const auto early = beyond_end_.find({group, ref});
+  if (early == beyond_end_.end() || early->second.offset != offset) return std::nullopt;
+  return early->second.end;
+}
+
 bool WireReads::has_passed(const EarlyCommit& commit, PartitionRef ref) const {
   return std::ranges::any_of(history_->reading(commit.reader, ref)->jumps, [&](const auto& jump) {
     return jump.from <= commit.end && commit.end < jump.to;
@@ -290,7 +297,6 @@ void WireReads::store(const Commit& commit) {
   } else {
     history().offset_reset(reader, ref, offset, run_.suite().state().find(ref)->ghost_start);
   }
-  history().asked_to_commit(reader, ref, asked);
 }
 
 template <class Request, class Response>

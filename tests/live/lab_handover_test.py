@@ -379,6 +379,41 @@ def test_tool_that_sets_the_first_offset_for_assign_is_no_reader(later):
         has(lab.judge()['counts'], skipped=0, undelivered=later, lag=later)
 
 
+@with_each(*((start, later) for start in (STORED, JOINS) for later in (0, 3)))
+def test_records_after_a_handover_are_undelivered_once_and_only_if_nobody_got_them(case):
+    start, later = case
+    with Lab() as lab:
+        half_read(lab, start)
+        turn(lab, 'second', STORED, 10)
+        place(lab, range(later))
+        has(lab.judge()['counts'], skipped=0, undelivered=later, lag=later)
+
+
+def test_observer_without_a_commit_is_no_successor():
+    with Lab() as lab:
+        half_read(lab)
+        turn(lab, 'second', STORED, 10, commits=False)
+        has(lab.judge()['counts'], undelivered=10, lag=10)
+
+
+def test_seek_past_the_first_offset_that_a_tool_has_set():
+    with Lab() as lab:
+        place(lab, range(10))
+        lab.client('tool').commit(NO_MEMBER, 0)
+        turn(lab, 'first', 5, 5)
+        expect(lab, {'seek': 5})
+
+
+def test_commit_that_is_taken_back_after_a_successor_has_started_there():
+    with Lab() as lab:
+        half_read(lab, JOINS)
+        lab.client('tool').commit(NO_MEMBER, 20)
+        place(lab, range(5))
+        turn(lab, 'second', JOINS, 5)
+        lab.client('tool').commit(NO_MEMBER, 22)
+        has(lab.judge()['counts'], skipped=10)
+
+
 def test_successor_names_a_commit_beyond_the_end():
     with Lab() as lab:
         place(lab, range(10))
