@@ -89,8 +89,8 @@ struct Evidence {
     std::string_view count;
     std::string topic, group;  // the group may be empty
     std::vector<history::ClientId> clients;
-    std::int64_t records = 0;
-    bool only_by_topic = false;  // only for a limit that names the topic
+    std::optional<std::int64_t> records = 0;  // empty: any number
+    bool only_by_topic = false;               // only for a limit that names the topic
   };
   std::vector<Uncounted> uncounted;
   // For how long a client could not reach its coordinator, and may have had something to commit.

@@ -29,7 +29,8 @@ class Counter {
   [[nodiscard]] Duration time_of(const scenario::CountName& name) const;
   // By how much the count may be higher, because the wire leaves records in doubt.
   [[nodiscard]] std::int64_t margin_of(const scenario::CountName& name) const;
-  [[nodiscard]] std::int64_t uncounted(const scenario::CountName& name) const;  // see Evidence
+  // See Evidence::Uncounted.
+  [[nodiscard]] std::optional<std::int64_t> uncounted(const scenario::CountName& name) const;
   // A median or p99 latency may be as low as this, in ms. Empty for other counts.
   [[nodiscard]] std::optional<std::int64_t> least_of(const scenario::CountName& name) const;
   // What the name narrows its count to that the run has never had, in a sentence; else empty.

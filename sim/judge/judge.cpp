@@ -199,11 +199,11 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtMost, most)) {
       out.push_back(*std::move(doubt));
     }
-    const std::int64_t in_doubt = margin + counter.uncounted(count);
-    if (seen > most || seen + in_doubt <= most) continue;
+    const std::optional<std::int64_t> more = counter.uncounted(count);
+    if (seen > most || (more && seen + margin + *more <= most)) continue;
     out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
                                scenario::count_text(name, most), seen_text(counter, name, seen),
-                               scenario::amount_text(name, in_doubt))});
+                               more ? scenario::amount_text(name, margin + *more) : "any number")});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;

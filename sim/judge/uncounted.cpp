@@ -80,15 +80,17 @@ void add_late_positions(const Run& run, Evidence& evidence) {
   }
 }
 
-std::int64_t Counter::uncounted(const scenario::CountName& name) const {
+std::optional<std::int64_t> Counter::uncounted(const scenario::CountName& name) const {
   const auto is_meant = [&](history::ClientId client) { return has_client(name, client); };
   std::int64_t records = 0;
   for (const Evidence::Uncounted& one : evidence_.uncounted) {
     if (one.count != name.count->name || !has_topic(name, one.topic) ||
         (one.only_by_topic && name.topic.empty()))
       continue;
-    if (name.group.empty() ? std::ranges::any_of(one.clients, is_meant) : name.group == one.group)
-      records += one.records;
+    if (name.group.empty() ? std::ranges::none_of(one.clients, is_meant) : name.group != one.group)
+      continue;
+    if (!one.records) return std::nullopt;
+    records += *one.records;
   }
   return records;
 }

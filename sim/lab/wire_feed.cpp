@@ -1,6 +1,7 @@
 #include "sim/lab/wire_feed.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "engine/protocol/messages/fetch.hpp"
 #include "sim/world/subjects.hpp"
@@ -39,6 +40,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   }
   if (peer.lines.empty()) {
     timestamps_.connected(client.node);
+    unsent_.connected(client.node);
     // librdkafka closes its bootstrap connection just before it opens those to the brokers.
     if (timestamps_.started(client.node) == now || now - peer.started > kLate) peer.started = now;
   }
@@ -122,9 +124,9 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   commits_.closed(line);
   if (!by_client || !peer.lines.empty()) return;
   process_ended(client.node);
-  commits_.process_ended(client.node, peer.started, [this](NodeIndex node, PartitionRef ref) {
-    return cannot_connect(node, ref);
-  });
+  const auto unreachable = std::bind_front(&WireFeed::cannot_connect, this);
+  unsent_.left(client, peer.started, unreachable);
+  commits_.process_ended(client.node, peer.started, unreachable);
   if (!finished) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
     // It may have given up and ended as planned, so a crash loop is only in doubt.
@@ -380,9 +382,10 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
   if (writing != peer.writing.end() && writing->second.interrupted)
     return {.kind = BlockerKind::kReconnectBackoff, .node = connecting(ref).node};
   // A process that has not written yet takes over the wait of its predecessor.
-  const Written last = peer.written.contains(ref) ? peer.written.at(ref) : Written{};
-  if (last.error == protocol::ErrorCode::kNone) return connecting(ref);
-  return {.kind = BlockerKind::kRetryBackoff, .error = last.error};
+  protocol::ErrorCode last = (peer.written.contains(ref) ? peer.written.at(ref) : Written{}).error;
+  if (last == protocol::ErrorCode::kNone) last = timestamps_.awaited_retry(client, ref);
+  if (last == protocol::ErrorCode::kNone) return connecting(ref);
+  return {.kind = BlockerKind::kRetryBackoff, .error = last};
 }
 
 client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const {

@@ -157,8 +157,6 @@ class WireFeed final : public run::RealClients {
     std::int64_t records = 0;  // at the producer's rate
   };
   std::map<history::WriterId, Gaps> gaps_;
-  // By topic, once for each process that could not reach a leader and ended without a write.
-  std::map<std::string, std::vector<history::ClientId>> unwritten_;
   CrashLoops<Work> loops_;
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
   std::map<Work, std::map<Ledger::Line, history::Waiter>> line_waiters_;

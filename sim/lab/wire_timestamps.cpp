@@ -16,6 +16,7 @@ constexpr Duration kClockError = milliseconds(100);
 constexpr std::size_t kLateInputsMax = 100'000;
 // Batches of different partitions overlap in time; so many are searched for a timestamp.
 constexpr int kOverlapMax = 256;
+constexpr std::size_t kRefusedMax = 256;
 
 // Whether it denies a producer something that it needs before it can send records.
 bool delays_records(const Message& response) {
@@ -38,7 +39,33 @@ std::uint64_t place_and_content(const Attempt& attempt, const protocol::RecordVi
                          record);
 }
 
+std::uint64_t first_content(const protocol::Batch& batch) {
+  protocol::RecordView record;
+  if (!batch.readable()) return 0;
+  protocol::RecordReader reader(batch);
+  return reader.next(record) ? hash_of_content(0, record) : 0;
+}
+
 }  // namespace
+
+bool WireTimestamps::Flow::takes_retry(const Attempt& attempt) {
+  while (!refused.empty() && attempt.sent - refused.front().at > kLongestRetry) refused.pop_front();
+  const auto found = std::ranges::find_if(refused, [&batch = attempt.batch](const Refused& one) {
+    return one.attempt->batch.base_timestamp == batch.base_timestamp &&
+           first_content(one.attempt->batch) == first_content(batch);
+  });
+  if (found == refused.end()) return false;
+  refused.erase(found);
+  return true;
+}
+
+protocol::ErrorCode WireTimestamps::awaited_retry(NodeIndex client, PartitionRef ref) const {
+  const auto flow = flows_.find({client, ref});
+  if (flow == flows_.end() || flow->second.refused.empty()) return protocol::ErrorCode::kNone;
+  const auto& [attempt, at] = flow->second.refused.back();
+  return run_.world().now() - at > kLongestRetry ? protocol::ErrorCode::kNone
+                                                 : static_cast<protocol::ErrorCode>(attempt->error);
+}
 
 void WireTimestamps::Flow::hinder(Instant since, Instant now) {
   hindered = history::Period{still_hindered() ? hindered->from : since, now};
@@ -173,7 +200,8 @@ void WireTimestamps::link_retries(const Attempt& attempt, Flow& flow, Wait& wait
     const auto earlier = own->second.extract(place_and_content(attempt, record));
     if (!earlier || attempt.sent - earlier.mapped().failed > kLongestRetry) continue;
     const auto& [made, failed, partition] = earlier.mapped();
-    if (attempt.sent - failed > kLate &&
+    const bool keeps_timestamp = time_of(record.timestamp).value_or(kNever) <= failed + kClockError;
+    if (!keeps_timestamp && attempt.sent - failed > kLate &&
         failed < std::max(flow.passed, flows_.at({client, partition}).passed)) {
       wait.overtaken = std::max(wait.overtaken, attempt.sent - made);
       continue;
@@ -261,6 +289,7 @@ bool WireTimestamps::was_free(const Attempt& attempt, Instant made, Instant unti
 // linger.ms, an old timestamp or a stuck client, and the wire does not show which.
 history::Period WireTimestamps::held(const Attempt& attempt, Flow& flow, Instant made) const {
   made = std::max(made, flow.held_until);
+  if (flow.takes_retry(attempt)) return {made, made};
   history::Period free{std::max(made, flow.ended), attempt.sent};
   const NodeIndex client = attempt.client->node;
   // An outage that was over when the client connected for this record leaves no backoff.
@@ -368,7 +397,11 @@ void WireTimestamps::ended(const Attempt& attempt) {
     if (waits_[attempt.number].first_made.empty()) flow.passed = attempt.sent;
   } else {
     flow.hinder(attempt.sent, now);
-    if (stamps_when_it_sends(attempt) && !is_final(attempt)) await_retry(attempt, flow);
+    if (is_final(attempt)) return;
+    if (stamps_when_it_sends(attempt)) await_retry(attempt, flow);
+    // A client has only a few requests in flight, so it has given up the older ones.
+    if (flow.refused.size() == kRefusedMax) flow.refused.pop_front();
+    flow.refused.push_back({&attempt, now});
   }
 }
 

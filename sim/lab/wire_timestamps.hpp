@@ -85,6 +85,8 @@ class WireTimestamps {
                                                              Instant since) const;
   // Since when a client that shows only now what it wants may have tried, if that is long ago.
   [[nodiscard]] std::optional<history::Period> late_start(NodeIndex client) const;
+  // The error of the latest batch that the client has not retried yet, if it still may.
+  [[nodiscard]] protocol::ErrorCode awaited_retry(NodeIndex client, PartitionRef ref) const;
   // By client and topic: for how long records that were stamped late may have queued behind a
   // retry.
   [[nodiscard]] const auto& queued() const { return queued_; }
@@ -105,7 +107,15 @@ class WireTimestamps {
     std::optional<history::Period> held_up = {};
     Instant passed{0};    // when the last successful attempt without a retry was sent
     bool sought = false;  // its client may have looked for the leader while it was hindered
+    // The attempts that its client may retry, also after later ones have succeeded.
+    struct Refused {
+      const Attempt* attempt = nullptr;
+      Instant at;
+    };
+    std::deque<Refused> refused = {};
 
+    // Whether it begins with the same record as one of those, which is then forgotten.
+    [[nodiscard]] bool takes_retry(const Attempt& attempt);
     void hinder(Instant since, Instant now);
     [[nodiscard]] bool still_hindered() const { return hindered && ended <= hindered->to; }
   };

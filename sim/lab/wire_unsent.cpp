@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
@@ -15,6 +16,8 @@ using history::Period;
 
 // librdkafka may first ask for a topic a second after it was given a record.
 constexpr Duration kFirstLookup = seconds(2);
+// A tool ends as soon as it has its metadata, and so does a bootstrap connection.
+constexpr Duration kAtOnce = milliseconds(50);
 
 // Whether it has sent no request of a consumer or an admin client.
 bool only_produces(const Client& client) {
@@ -92,6 +95,7 @@ void UnsentWrites::requested(const Client& client, const Message& request) {
 
 void UnsentWrites::answered(const Client& client, const Message& response) {
   if (!protocol::is<protocol::MetadataResponse>(response)) return;
+  if (Visit& visit = visits_.at(client.node); !visit.looked_up) visit = {run_.world().now(), true};
   auto& own = interests_[client.node];
   for (const auto& topic : protocol::as<protocol::MetadataResponse>(response).topics) {
     if (!topic.name || !own.contains(*topic.name)) continue;
@@ -112,6 +116,12 @@ void UnsentWrites::sent(const Attempt& attempt) {
   if (const NodeIndex client = attempt.client->node; interest.wrote < timestamps_.started(client)) {
     if (const auto late = timestamps_.late_start(client)) interest.without_topic.push_back(*late);
   }
+  if (const auto early = without_topic_.extract(attempt.client->node))
+    interest.idle.insert_range(interest.idle.begin(), early.mapped());
+  const Instant made = timestamps_.waits_since(attempt);
+  while (!interest.idle.empty() && made <= interest.idle.back().alive &&
+         !timestamps_.passing_on().contains(attempt.client->id))
+    interest.idle.pop_back();
   interest.wrote = partition.wrote = now;
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
@@ -134,9 +144,37 @@ std::vector<std::string> UnsentWrites::unwritten_topics(NodeIndex client, Instan
   return out;
 }
 
+// A process that names no topic may have had records for any that its client.id writes to. One that
+// ends at once may also go on without a connection, as librdkafka does while its leader is down.
+void UnsentWrites::left(const Client& client, Instant started,
+                        const CannotConnect& cannot_connect) {
+  const Instant now = run_.world().now();
+  if (!only_produces(client)) return;
+  const Instant looked_up = visits_.at(client.node).since + kAtOnce;
+  const Instant alive = std::max(looked_up, Instant{now.ns - kAtOnce.ns});
+  const bool lasted = now - started > kLate, waited = lasted || now > looked_up;
+  const auto is_unreachable = [&](PartitionRef ref) {
+    return !run_.history().partitions().at(ref).deleted && cannot_connect(client.node, ref);
+  };
+  auto& own = interests_[client.node];
+  const bool named = std::ranges::any_of(std::views::values(own), [started](const Interest& one) {
+    return one.named >= started || one.wrote >= started;
+  });
+  const bool has_producer_id = std::ranges::any_of(std::views::keys(client.last), [](auto one) {
+    return static_cast<protocol::ApiKey>(one.second) == protocol::ApiKey::kInitProducerId;
+  });
+  for (auto& [topic, interest] : own) {
+    if (interest.wrote < started && (named ? interest.asked >= started : waited) &&
+        std::ranges::any_of(run_.history().partitions_of(topic), is_unreachable))
+      interest.idle.push_back({alive, named && (lasted || has_producer_id)});
+  }
+  if (own.empty() && waited && run_.driver().faults_applied() > 0 &&
+      std::ranges::any_of(std::views::keys(run_.history().partitions()), is_unreachable))
+    without_topic_[client.node].push_back({alive});
+}
+
 // Once a process has written to a partition, WireFeed follows whether it reaches the leader.
-void UnsentWrites::look(NodeIndex client, Instant started,
-                        const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+void UnsentWrites::look(NodeIndex client, Instant started, const CannotConnect& cannot_connect) {
   const Instant now = run_.world().now(), before = std::exchange(last_looks_[client], now);
   const auto goes_on = [&](const Periods& periods) {
     return !periods.empty() && periods.back().to == before &&
@@ -204,7 +242,7 @@ void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
             std::max(evidence.doubtful_latencies[*writer], doubt);
       // A producer of a topic that never came has given its records up, or still holds them.
       if (!interest.wrote && run_.history().destinations_of(topic).empty())
-        evidence.uncounted.push_back({"failed", topic, "", {client.value()}, 1});
+        evidence.uncounted.push_back({"failed", topic, "", {client.value()}, std::nullopt});
       const std::string id = run::client_name(run_, client.value());
       evidence.remarks.push_back(printable(fmt::format(
           "{} had no leader of {} to write to for {} s that no wait includes; {} may have held "
@@ -215,6 +253,32 @@ void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
               : ", unless a consumer or admin client with its client.id was asking")));
     }
   }
+}
+
+void UnsentWrites::add_given_up_to(
+    run::Evidence& evidence, const std::function<bool(const std::string&)>& is_counted) const {
+  std::map<std::string, std::vector<history::ClientId>> idle, unseen;  // by topic
+  for (const auto& [client, topics] : interests_) {
+    for (const auto& [topic, interest] : topics) {
+      if (interest.in_blackout) unseen[topic].push_back(client.value());
+      if (interest.wrote ? !interest.idle.empty()
+                         : std::ranges::any_of(interest.idle, &IdleProcess::like_producer))
+        idle[topic].push_back(client.value());
+    }
+  }
+  const auto add = [&](const auto& by_topic, std::string_view what) {
+    for (const auto& [topic, clients] : by_topic) {
+      if (!evidence.covers(topic) || is_counted(topic)) continue;
+      evidence.uncounted.push_back({"failed", topic, "", clients, std::nullopt});
+      evidence.remarks.push_back(printable(fmt::format(
+          "{}{} {}; if it is a producer of {}, it has given up records that no count includes",
+          run::client_name(run_, clients.front()),
+          clients.size() == 1 ? "" : fmt::format(", like {} more clients,", clients.size() - 1),
+          what, topic)));
+    }
+  };
+  add(idle, "ended without a write while it could not reach a leader");
+  add(unseen, "starts again and again, and may have run while all brokers were down");
 }
 
 }  // namespace logarium::lab

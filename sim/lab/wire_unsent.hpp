@@ -1,6 +1,6 @@
 #pragma once
 // UnsentWrites: the times in which a producer may have had records that it could not send at all.
-// The wire then shows only its Metadata requests, so those times are in doubt.
+// The wire then shows only its Metadata requests, so those times and records are in doubt.
 
 #include <functional>
 #include <map>
@@ -24,6 +24,16 @@ class UnsentWrites {
   UnsentWrites(const run::Run& run, const WireTimestamps& timestamps)
       : run_(run), timestamps_(timestamps) {}
 
+  using CannotConnect = std::function<bool(NodeIndex client, PartitionRef leader_of)>;
+
+  // The client has a connection, and had none before.
+  void connected(NodeIndex client) { visits_[client] = {run_.world().now()}; }
+  // It has closed its last connection. Its process has run since `started`.
+  void left(const Client& client, Instant started, const CannotConnect& cannot_connect);
+  // A process of the client may have started and ended while all brokers were down.
+  void ran_unseen(NodeIndex client, const std::string& topic) {
+    interests_[client][topic].in_blackout = true;
+  }
   void requested(const Client& client, const Message& request);
   void answered(const Client& client, const Message& response);
   void sent(const Attempt& attempt);
@@ -33,12 +43,25 @@ class UnsentWrites {
   [[nodiscard]] std::vector<std::string> unwritten_topics(NodeIndex client, Instant since) const;
 
   // Of a client that has had a connection since `started`.
-  void look(NodeIndex client, Instant started,
-            const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect);
+  void look(NodeIndex client, Instant started, const CannotConnect& cannot_connect);
   void add_doubts_to(run::Evidence& evidence) const;
+  // The records that processes may have given up without sending them. `is_counted`: whether the
+  // test would notice that in a topic anyway.
+  void add_given_up_to(run::Evidence& evidence,
+                       const std::function<bool(const std::string& topic)>& is_counted) const;
 
  private:
   using Periods = std::vector<history::Period>;
+  // The time in which a client has had a connection without a break.
+  struct Visit {
+    Instant since;  // its start, and later its first Metadata response
+    bool looked_up = false;
+  };
+  // A process that has ended without a write while it could not reach a leader.
+  struct IdleProcess {
+    Instant alive;  // a record from before then shows that it only closed its connections
+    bool like_producer = false;  // also if its client.id never writes
+  };
   // One client's dealings with one topic.
   struct Interest {
     const Client* client = nullptr;
@@ -54,6 +77,8 @@ class UnsentWrites {
       Periods before_writes;
     };
     std::map<PartitionIndex, Partition> partitions = {};
+    std::vector<IdleProcess> idle = {};
+    bool in_blackout = false;
   };
 
   // The longest time for one partition that is in no wait of the history.
@@ -63,6 +88,9 @@ class UnsentWrites {
   const WireTimestamps& timestamps_;
   std::map<NodeIndex, std::map<std::string, Interest>> interests_;
   std::map<NodeIndex, Instant> last_looks_;
+  std::map<NodeIndex, Visit> visits_;
+  // Idle processes of clients that had not named any topic yet. They count for the first one.
+  std::map<NodeIndex, std::vector<IdleProcess>> without_topic_;
 };
 
 }  // namespace logarium::lab

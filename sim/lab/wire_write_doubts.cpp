@@ -76,6 +76,7 @@ void WireFeed::follow_processes(const Attempt& attempt, const Writing& writing) 
         now - blackout->to <= history::kLoopGap) {
       for (const Instant time : {blackout->from, blackout->to})
         loops_.add(work, {time, last.ended, time});
+      unsent_.ran_unseen(attempt.client->node, *attempt.topic);
     }
   }
   last = {writing.writer, now, writing.error, writing.unacked, processes};
@@ -118,12 +119,6 @@ void WireFeed::process_ended(NodeIndex client) {
     if (!partition.deleted && ((wrote && last.unacked) || (active && cannot_connect(client, ref))))
       add_setback({last.writer, ref}, peer.started);
   }
-  std::set<std::string> unreached;
-  for (const PartitionRef ref : taken_up) {
-    if (now - peer.started > kLate && cannot_connect(client, ref))
-      unreached.insert(history().partitions().at(ref).topic);
-  }
-  for (const std::string& topic : unreached) unwritten_[topic].push_back(client.value());
 }
 
 // A producer that may not describe its topic fails each record itself.
@@ -183,16 +178,8 @@ void WireFeed::add_gaps_to(run::Evidence& evidence, const scenario::Expect& expe
     if (!counts_records(expect, writer.topic))
       evidence.uncounted.push_back({"failed", writer.topic, "", {writer.client}, gaps.records});
   }
-  for (const auto& [topic, clients] : unwritten_) {
-    if (!evidence.covers(topic) || counts_records(expect, topic)) continue;
-    evidence.uncounted.push_back({"failed", topic, "", clients, std::ssize(clients)});
-    evidence.remarks.push_back(printable(fmt::format(
-        "{}{} asked for {} and ended without a write while it could not reach a leader; if it is a "
-        "producer, it has given up its records",
-        run::client_name(run_, clients.front()),
-        clients.size() == 1 ? "" : fmt::format(", like {} more processes,", clients.size() - 1),
-        topic)));
-  }
+  unsent_.add_given_up_to(evidence,
+                          [&](const std::string& topic) { return counts_records(expect, topic); });
 }
 
 // Acknowledgements to one producer hide the waits of another with the same client.id.

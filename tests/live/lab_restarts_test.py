@@ -79,26 +79,75 @@ def test_a_producer_for_each_request_with_its_own_id(wrote_before):
         verdict = lab.judge(expect={'at most': {WRITES: (LIVES - 1) * DOWN_S - 1}})
         check(not verdict['as_expected'], verdict['report'])
         says(verdict['report'], LOOP)
-        for most, result in (LIVES - 1, 'inconclusive'), (LIVES, 'pass'):
-            limits = {'at most': {'failed': most, 'acked': int(wrote_before)}}
-            same(lab.judge(expect=limits)['verdict'], result)
+        # Each process may have had any number of records.
+        limits = {'at most': {'failed': 1000, 'acked': int(wrote_before)}}
+        says(lab.judge(expect=limits)['reasons'], 'any number more are in doubt')
 
 
-def test_producers_that_follow_each_other_at_once_count_once_each():
+def job(lab, name='job', patience_s=0.2, **settings):
+    """Returns whether it has given its record up."""
+    shop = confluent_kafka.Producer(config(lab, name, **settings))
+    shop.produce('orders', str(time.time_ns()), partition=0)
+    return shop.flush(patience_s) > 0
+
+
+def on_failed(lab, **more):
+    return lab.judge(expect={'at most': {'failed': 0}, **more})
+
+
+OUTAGES = {'crash': {'crash': 'leader(orders-0)'},
+           'cut': {'cut': {'from': 'clients', 'to': 'brokers'}},
+           'all down': {'crash': 'brokers'}}
+
+
+@with_each(('crash', 'before'), ('crash', 'after'), ('cut', 'before'), ('cut', 'after'),
+           ('all down', 'both'))
+def test_a_short_job_gives_its_record_up(case):
+    outage, others = case
     with Lab() as lab:
-        same(send(lab), None)
-        follower = next(port for broker, port in lab.ports.items() if broker != lab.leader())
-        lab.fault({'cut': {'from': 'clients', 'to': 'leader(orders-0)'}})
-        for _ in range(LIVES):
-            shop = confluent_kafka.Producer(config(
-                lab, 'job', bootstrap_servers=f'127.0.0.1:{follower}', message_timeout_ms=800))
-            shop.list_topics('orders')
-            shop.produce('orders', 'goods')
-            same(shop.flush(PATIENCE_S), 0)
-            del shop
-            time.sleep(0.1)
-        for most, result in (LIVES - 1, 'inconclusive'), (LIVES, 'pass'):
-            same(lab.judge(expect={'at most': {'failed': most}})['verdict'], result)
+        for _ in range(0 if others == 'after' else 2):
+            same(job(lab, patience_s=PATIENCE_S), False)
+        lab.fault(OUTAGES[outage])
+        same(job(lab), True)
+        time.sleep(0.1)
+        lab.heal()
+        lab.leader()
+        if others != 'before':
+            same(job(lab, patience_s=PATIENCE_S), False)
+        verdict = on_failed(lab)
+        same(verdict['verdict'], 'inconclusive')
+        says(verdict['report'], 'it has given up records')
+        # This limit would find the missing record.
+        same(on_failed(lab, **{'at least': {'acked': 1}})['verdict'], 'pass')
+
+
+def test_a_tool_and_a_patient_job_leave_no_doubt_about_failed_records():
+    with Lab() as lab:
+        same(job(lab, patience_s=PATIENCE_S), False)
+        follower = next(broker for broker in lab.ports if broker != lab.leader())
+        lab.fault(OUTAGES['crash'] | {'for': '2s'})
+        tool = lab.client('tool')
+        tool.ask(follower, 'Metadata', 4, Topics=[{'Name': 'orders'}], AllowAutoTopicCreation=True)
+        tool.close()
+        same(job(lab, patience_s=PATIENCE_S), False)
+        same(on_failed(lab)['verdict'], 'pass')
+
+
+def test_a_producer_that_connects_anew_still_has_its_record():
+    with Lab() as lab:
+        shop = lab.client()
+        shop.produce(labs.records(1))
+        shop.close()
+        follower = next(broker for broker in lab.ports if broker != lab.leader())
+        lab.fault(OUTAGES['crash'])
+        batch = shop.batch(labs.records(1, 1))
+        shop.ask(follower, 'Metadata', 4, Topics=[{'Name': 'orders'}])
+        time.sleep(0.7)
+        shop.close()
+        time.sleep(0.1)
+        lab.heal()
+        shop.produce(batch)
+        same(on_failed(lab)['verdict'], 'pass')
 
 
 def test_a_consumer_that_a_watchdog_restarts():

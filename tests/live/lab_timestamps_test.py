@@ -88,6 +88,21 @@ def test_linger_is_in_doubt(order_has_its_timestamp):
         same(lab.judge(expect={'at most': {WRITES: AGE_S - 1}})['verdict'], 'inconclusive')
 
 
+def test_backoff_of_a_retry_that_was_overtaken_is_a_wait():
+    with Lab() as lab:
+        hand = lab.client()
+        first, second = hand.batch(labs.records(1)), hand.batch(labs.records(1, 1))
+        lab.fault(labs.refusing('NOT_ENOUGH_REPLICAS', count=1))
+        hand.produce(first, gets=labs.NOT_ENOUGH_REPLICAS)
+        hand.produce(second)
+        time.sleep(2.2)
+        hand.produce(first)
+        verdict = lab.judge()
+        report = verdict['report']
+        check(verdict['counts']['seconds without acks'] >= 2 and 'as with linger' not in report, report)
+        says(report, 'requests fail with NOT_ENOUGH_REPLICAS')
+
+
 @with_each(False, True)
 def test_outage_counts_although_an_input_arrives_late(passes_on):
     """One order has the invoice's timestamp, and is read a second after both were produced."""
