@@ -18,14 +18,19 @@ void add_offsets_topic(Model& model);
 // The same for __transaction_state, whose min.insync.replicas is transaction.state.log.min.isr.
 void add_transaction_topic(Model& model);
 
-// A server config for the partitions or replicas of an internal topic.
-struct LayoutConfig {
+// A server config that gives an internal topic its `key` when it is created.
+struct CreationConfig {
   std::string_view config, topic, key;
 };
-inline constexpr LayoutConfig kLayoutConfigs[] = {
+inline constexpr CreationConfig kLayoutConfigs[] = {
     {"offsets.topic.num.partitions", "__consumer_offsets", "partitions"},
     {"offsets.topic.replication.factor", "__consumer_offsets", "replication.factor"},
     {"transaction.state.log.num.partitions", "__transaction_state", "partitions"},
     {"transaction.state.log.replication.factor", "__transaction_state", "replication.factor"}};
+// These keys are topic configs.
+inline constexpr CreationConfig kInternalTopicConfigs[] = {
+    {"offsets.topic.segment.bytes", "__consumer_offsets", "segment.bytes"},
+    {"transaction.state.log.segment.bytes", "__transaction_state", "segment.bytes"},
+    {"transaction.state.log.min.isr", "__transaction_state", "min.insync.replicas"}};
 
 }  // namespace logarium::scenario

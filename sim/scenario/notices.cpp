@@ -258,6 +258,15 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
     out.push_back(fmt::format(R"({} has no effect: "topics" lists {}, whose "{}" is {})", name,
                               topic, key, own));
   }
+  for (const auto& [name, topic, key] : kInternalTopicConfigs) {
+    const auto listed = std::ranges::find(model.topics, topic, &Topic::name);
+    if (listed == model.topics.end() || listed->implied) continue;
+    const auto given = constant(std::string(name), {&config});
+    if (const auto own = constant(std::string(key), {&listed->config});
+        given && own && given != own)
+      out.push_back(fmt::format(R"({} has no effect: "topics" lists {}, whose "{}" is {})", name,
+                                topic, key, *own));
+  }
   const auto creates = config.find("auto.create.topics.enable");
   const bool on_demand = creates != config.end() && creates->second.text != "false";
   // A scenario without clients is for a lab, whose real clients may create topics.
@@ -480,7 +489,7 @@ std::set<std::string> unused_properties(const Model& model) {
   };
   for (const Client& client : model.clients) {
     needs(client.config, "group.remote.assignor", "group.protocol", "consumer");
-    if (client.commit != CommitKind::kAutomatic)
+    if (client.commit != CommitKind::kAutomatic || client.kind == ClientKind::kCopier)
       needs(client.config, "auto.commit.interval.ms", "enable.auto.commit", "true");
   }
   return out;

@@ -79,7 +79,8 @@ bool has_other_default(const Model& model, const std::string& name) {
     return in_other_unit(cluster.config) ||
            std::ranges::any_of(cluster.per_broker, in_other_unit, &BrokerOverride::config);
   }
-  if (name == "leader.imbalance.per.broker.percentage" || name == "logarium.transaction.version")
+  if (name == "leader.imbalance.per.broker.percentage" || name == "logarium.transaction.version" ||
+      name == "log.message.timestamp.after.max.ms")
     return cluster.has_zookeeper();
   if (name == "offsets.topic.replication.factor" ||
       name == "transaction.state.log.replication.factor")
@@ -226,11 +227,33 @@ class Setter {
     for (const auto& [config, topic, key] : kLayoutConfigs) {
       if (name == config && problem_.empty()) topic_keys(key, topic);
     }
+    for (const auto& [config, topic, key] : kInternalTopicConfigs) {
+      const auto listed = std::ranges::find(model_.topics, topic, &Topic::name);
+      if (name == config && listed != model_.topics.end() &&
+          listed->config.contains(std::string(key)))
+        put(listed->config, ConfigKind::kTopic, std::string(key), "");
+    }
+    if (of_topic != nullptr && setting_.scope == SettingScope::kBroker && !shadowed)
+      note_own_values(of_topic->name);
     if (!shadowed && shadow_.empty()) return;
     changed_ = changed;
     if (!shadow_.empty() || setting_.scope != SettingScope::kBroker) return;
     shadow_ = fmt::format("has no effect: every topic sets {0} itself; use topic:{0}={1}",
                           of_topic->name, setting_.value);
+  }
+  void note_own_values(const std::string& name) {
+    std::vector<std::string> kept;
+    for (const Topic& one : all_topics()) {
+      const auto own = one.config.find(name);
+      if (own != one.config.end() && own->second.text != value_) kept.push_back(one.name);
+    }
+    note_kept("their own value", kept);
+  }
+  void note_kept(std::string_view with, const std::vector<std::string>& topics) {
+    if (topics.empty()) return;
+    model_.partial_settings.push_back(fmt::format(
+        "{} does not apply to topics with {}: {}{}", setting_.text, with, topics.front(),
+        topics.size() > 1 ? fmt::format(" and {} more", topics.size() - 1) : ""));
   }
   // With those that faults create.
   [[nodiscard]] std::vector<std::reference_wrapper<Topic>> all_topics() const {
@@ -274,11 +297,7 @@ class Setter {
       changed_ = changed_ || key != Number::constant(number);
       key = Number::constant(number);
     }
-    if (!kept.empty()) {
-      model_.partial_settings.push_back(fmt::format(
-          R"({} does not apply to topics with an "assignment": {}{})", setting_.text, kept.front(),
-          kept.size() > 1 ? fmt::format(" and {} more", kept.size() - 1) : ""));
-    }
+    note_kept(R"(an "assignment")", kept);
     if (!matched_ && topic.empty()) unfit_ = "the scenario has no topic";
     if (matched_ && placed && name == setting_.name)
       shadow_ =
@@ -299,6 +318,16 @@ class Setter {
     }
   }
 
+  // The config of that kind which overrides the setting; empty if there is none.
+  [[nodiscard]] std::string name_in(ConfigKind kind, const ConfigEntry* of_topic) const {
+    constexpr std::string_view kOfGroups = "group.";
+    if (kind == ConfigKind::kGroup && setting_.name.starts_with(kOfGroups))
+      return setting_.name.substr(kOfGroups.size());
+    if (of_topic == nullptr) return setting_.name;
+    if (kind == ConfigKind::kTopic) return of_topic->name;
+    return setting_.scope == SettingScope::kTopic ? "" : of_topic->server_name;
+  }
+
   // Only faults set a group's own configs. Those of brokers and topics have a value to start with.
   void config_changes() {
     const bool of_group =
@@ -314,15 +343,17 @@ class Setter {
       if (change == nullptr ||
           (!setting_.of.empty() && faults::topic_of(fault.action) != setting_.of))
         continue;
-      const std::string& name = of_topic == nullptr                    ? setting_.name
-                                : change->kind() == ConfigKind::kTopic ? of_topic->name
-                                                                       : of_topic->server_name;
-      if (!change->config.contains(name)) continue;
-      if (of_group) {
+      const std::string name = name_in(change->kind(), of_topic);
+      const auto own = change->config.find(name);
+      if (of_group && own != change->config.end()) {
         put(change->config, ConfigKind::kGroup, name, "");
-      } else if (change->config.at(name).text != value_) {
+      } else if (own != change->config.end() && own->second.text != value_) {
         model_.partial_settings.push_back(
             fmt::format(R"({} does not replace the value that the fault "{}" sets)", setting_.text,
+                        change->descriptor().name));
+      } else if (setting_.scope == SettingScope::kTopic && change->deletes(name)) {
+        model_.partial_settings.push_back(
+            fmt::format(R"({} holds only until the fault "{}" deletes it)", setting_.text,
                         change->descriptor().name));
       }
     }

@@ -44,6 +44,30 @@ class Settings(unittest.TestCase):
         self.scenario = pathlib.Path(folder.name) / 'small.json'
         self.scenario.write_text(json.dumps(SMALL))
 
+    def test_a_value_that_the_scenario_overrides_somewhere_gets_a_note(self):
+        size = 'max.message.bytes'
+        member = {'consumer': {'group': 'g', 'topics': 'a',
+                               'config': {'group.protocol': 'consumer'}}}
+        of_group = {'group': 'g', 'config': {'consumer.session.timeout.ms': 50000}}
+        for setting, fault, note in (
+            ('broker:min.insync.replicas=3', None, 'topics with their own value: a'),
+            ('broker:min.insync.replicas=2', None, None),
+            ('group.consumer.session.timeout.ms=60s', {'change group config': of_group},
+             'does not replace the value'),
+            (f'topic:{size}=9000', {'change config': {'topic': 'a', 'delete': size}},
+             'holds only until'),
+            (f'topic:{size}=9000',
+             {'change broker config': {'config': {'message.max.bytes': 8000}}}, None),
+        ):
+            self.scenario.write_text(json.dumps({
+                **SMALL, 'topics': [*SMALL['topics'], {'name': 'b'}],
+                'clients': [SMALL['clients'][0], member],
+                'faults': [{'at': '1s', **fault}] if fault else []}))
+            notes = [line for line in run('run', self.scenario, '--set', setting).stdout.split('\n')
+                     if f'note: {setting} ' in line]
+            self.assertEqual([note in line for line in notes] if note else notes,
+                             [True] if note else [], setting)
+
     def test_a_varied_setting_that_a_later_one_overrides_is_refused(self):
         wide, narrow = 'client:linger.ms=1,200', 'linger.ms=5,50'
         done = run('compare', self.scenario, '--vary', wide, '--vary', narrow, code=BAD_INPUT)
