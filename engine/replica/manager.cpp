@@ -328,8 +328,8 @@ bool Manager::throttles(PartitionRef ref, Instant now) const {
   const TopicInfo& topic = partition->topic();
   const Throttles& rates = state_->throttles;
   if (partition->leader() != nullptr)
-    return rates.leader.exceeded(now) && topic.throttled_as_leader.lists(ref.partition);
-  return rates.follower.exceeded(now) && topic.throttled_as_follower.lists(ref.partition);
+    return rates.leader.used_up(now) && topic.throttled_as_leader.lists(ref.partition);
+  return rates.follower.used_up(now) && topic.throttled_as_follower.lists(ref.partition);
 }
 
 void Manager::describe(StateVisitor& v) const {

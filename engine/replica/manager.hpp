@@ -147,7 +147,7 @@ class Manager {
   [[nodiscard]] const Partition* find(PartitionRef ref) const;
   // All replicas on this broker in order of their reference.
   [[nodiscard]] std::vector<PartitionRef> partitions() const;
-  // Whether a replication throttle of the replica in its present role is exceeded.
+  // Whether a replication throttle of the replica in its present role is used up.
   [[nodiscard]] bool throttles(PartitionRef ref, Instant now) const;
   // Produce requests that wait to be answered.
   [[nodiscard]] std::size_t waiting_produces() const;

@@ -46,6 +46,11 @@ class Throttle {
   [[nodiscard]] bool exceeded(Instant now) const {
     return limit_ && rate_.throttle_ms(now, *limit_) > 0;
   }
+  // Whether one more second's worth of bytes would exceed it. A rate that a throttle holds down
+  // falls below the limit for a part of each second, since its window grows in steps.
+  [[nodiscard]] bool used_up(Instant now) const {
+    return limit_ && rate_.throttle_ms(now, *limit_, limit_->thousandths() / 1000) > 0;
+  }
   void describe(StateVisitor& v) const { rate_.describe(v); }
 
  private:

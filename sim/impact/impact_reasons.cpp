@@ -103,10 +103,12 @@ bool is_advised(const Impact::Reason& reason, Duration held, Duration wait) {
 bool hides_earlier_ones(const Phase& phase, Duration wait) {
   const Cause& cause = phase.cause;
   const Duration lasted = phase.to - phase.from;
-  // A short request timeout or poll only rounds the wait up.
+  // A short request timeout or poll only rounds the wait up. So does the time until a coordinator
+  // that has recovered checks for timeouts.
   const bool rounds = (cause.advice.setting == "request.timeout.ms" &&
                        milliseconds(cause.advice.value) * 2 <= wait) ||
-                      (cause.why == Why::kSlowMember && lasted * 10 <= wait);
+                      (cause.why == Why::kSlowMember && lasted * 10 <= wait) ||
+                      (is_behind_transaction(cause.why) && cause.recovering && lasted * 3 <= wait);
   const bool follows = (cause.recovering || cause.why == Why::kConnecting) && lasted < kStall * 3;
   // With a shorter session the takeover would have been over before a brief trouble began.
   const bool avoided = cause.underlying.of_member && lasted * 3 < cause.underlying.below * 2;

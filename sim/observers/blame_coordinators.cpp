@@ -26,6 +26,19 @@ bool is_unanswered(const Cause& cause) {
          cause.why == Why::kPartitioned;
 }
 
+bool lacks_topic(const Cause& cause) {
+  return cause.why == Why::kRefused && (cause.error == ErrorCode::kUnknownTopicOrPartition ||
+                                        cause.error == ErrorCode::kUnknownTopicId);
+}
+
+bool verifies_partitions(const world::World& world, std::optional<NodeIndex> broker,
+                         const BrokerConfig& own) {
+  const bool runs = broker && checkers::server_at(world, *broker) != nullptr;
+  return own.transaction_partition_verification_enable &&
+         (!runs || checkers::config_in_force(world, *broker)
+                       .broker.transaction_partition_verification_enable);
+}
+
 // The coordinator's part of this partition of the transaction log, if its leader runs.
 const txn::Shard* shard_at(const world::World& world, std::optional<NodeIndex> leader,
                            const checkers::PartitionState* state) {
@@ -222,7 +235,7 @@ std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   return unwritable(home(group::kOffsetsTopic, member->group_id));
 }
 
-// A fault keeps a partition from getting the marker of this id's decided transaction.
+// Something keeps a partition from committing the marker of this id's decided transaction.
 std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
                                             const PartitionState* only) const {
   const PartitionState* state = home(txn::kStateTopic, transactional_id);
@@ -233,8 +246,12 @@ std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
     const metadata::Topic* topic =
         checkers::server_at(scene_.world, *from)->image()->topic(name.topic);
     const auto* partition = topic ? scene_.state.find({topic->id, name.partition}) : nullptr;
-    const std::optional<NodeIndex> to = partition ? leader_of(*partition) : std::nullopt;
-    if (!to || (only != nullptr && only != partition)) continue;
+    if (partition == nullptr || (only != nullptr && only != partition)) continue;
+    std::optional<Cause> trouble = unwritable(partition);
+    if (trouble && trouble->detail.empty())
+      trouble->detail = "the marker that ends a transaction cannot be committed";
+    const std::optional<NodeIndex> to = leader_of(*partition);
+    if (!to) return trouble;
     const auto error =
         clues_.failure(*from, *to, protocol::ApiKey::kWriteTxnMarkers, scene_.world.now());
     const Why why = error == ErrorCode::kNone ? Why::kMarkersDropped : Why::kMarkersRefused;
@@ -243,6 +260,7 @@ std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
     const world::Obstacle link = from == to ? world::Obstacle::kNone : obstacle(*from, *to);
     if (link == world::Obstacle::kPartition || link == world::Obstacle::kRetransmission)
       return Cause{.why = Why::kMarkersCutOff, .node = to, .peer = from};
+    if (trouble) return trouble;
   }
   return std::nullopt;
 }
@@ -311,7 +329,7 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   // Records and markers wait for a partition alike.
   if (cause.via && cause.why != Why::kPartitioned) cause.step = Cause::Step::kTransaction;
   const bool own = is_vague(cause) || cause.why == Why::kLinger || cause.why == Why::kNoMetadata;
-  if (!own || !cause.advice.setting.empty()) return cause;
+  if (!own || lacks_topic(cause) || !cause.advice.setting.empty()) return cause;
   const auto aborted = clues_.aborted_by.find(transaction_ref(made.transactional_id()));
   const bool timed_out =
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
@@ -422,10 +440,12 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   std::optional<Cause> stuck = unwritable(state);
   if (stuck && stuck->detail.empty())
     stuck->detail = "its coordinator cannot end an open transaction";
-  if (stuck && late) return *stuck;
-  // While it cannot abort, a shorter timeout would not help.
   const auto from = state ? leader_of(*state) : std::nullopt, to = leader_of(partition);
-  const bool able = !stuck && !(from && to && from != to && silent(*from, *to));
+  const std::int64_t age_ms = checked_age_ms(shard_at(scene_.world, from, state), id);
+  if (stuck && (late || age_ms > producer.transaction_timeout_ms)) return *stuck;
+  // While it cannot abort or write the marker, a shorter timeout would not help.
+  const bool able =
+      !stuck && !unserved(partition, true) && !(from && to && from != to && silent(*from, *to));
   if (able && due != clues_.due.end() && !due->second.decided) {
     const Duration overdue = scene_.world.now() - due->second.at;
     const Duration behind = from ? due->second.lead - clock_lead(scene_.world, *from) : Duration{};
@@ -433,26 +453,20 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
       cause.detail = "its timeout is late, because the coordinator's clock has gone back";
       if (!has_root) return cause;
     }
+    cause.recovering = late;
     // A producer that runs may still end the transaction itself.
     if (!late &&
         (gone || root.why == Why::kPartitioned || (is_unanswered(root) && overdue.ns >= 0)))
-      cause.advice = within_reason(
-          scene_, producer.node,
-          sooner_abort(producer.transaction_timeout_ms, interval,
-                       checked_age_ms(shard_at(scene_.world, from, state), id), overdue));
+      cause.advice =
+          within_reason(scene_, producer.node,
+                        sooner_abort(producer.transaction_timeout_ms, interval, age_ms, overdue));
   }
   if (has_root && cause.advice.setting.empty()) return in_step(root, Cause::Step::kTransaction);
   // No timeout ends a transaction that its coordinator does not know.
   const std::vector<const PartitionState*> added = partitions_of_transaction(id);
   const bool hangs =
       why == Why::kPendingOffsets ? added.empty() : std::ranges::count(added, &partition) == 0;
-  const auto verifies = [this](std::optional<NodeIndex> node) {
-    const bool runs = node && checkers::server_at(scene_.world, *node) != nullptr;
-    return config_of(node).transaction_partition_verification_enable &&
-           (!runs || checkers::config_in_force(scene_.world, *node)
-                         .broker.transaction_partition_verification_enable);
-  };
-  if (hangs && !verifies(leader_of(partition))) {
+  if (hangs && !verifies_partitions(scene_.world, to, config_of(to))) {
     cause.advice = {"transaction.partition.verification.enable", Advice::Scope::kBroker, 0, 1};
   }
   return cause;

@@ -95,12 +95,15 @@ const workload::GroupConsumerApplication* Blame::member_application(NodeIndex no
 }
 
 // A rebalance waits for a dead member no longer than the greatest max.poll.interval.ms of all
-// members. Empty if its session ends first, or if it is static and so keeps its partitions.
+// members. A static one keeps its partitions until it has not synced for as long again, with a new
+// session. Empty if its session ends first.
 std::optional<Advice> Blame::rebalance_timeout(const history::Reader& reader, NodeIndex member,
                                                const ConsumerConfig& own) const {
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  if (group == nullptr || group->state != note::GroupState::kPreparingRebalance ||
-      !own.group_instance_id.empty() || !holds_place(reader, member))
+  if (group == nullptr || !holds_place(reader, member)) return std::nullopt;
+  const bool is_static = !own.group_instance_id.empty();
+  const bool prepares = group->state == note::GroupState::kPreparingRebalance;
+  if (!prepares && !(is_static && group->completed.time > clues_.ends.at(member).at))
     return std::nullopt;
   std::int64_t longest = own.max_poll_interval_ms;
   for (const history::ClientId id : reader.clients) {
@@ -108,8 +111,8 @@ std::optional<Advice> Blame::rebalance_timeout(const history::Reader& reader, No
       longest = std::max<std::int64_t>(longest, other->max_poll_interval_ms);
   }
   const Duration session = milliseconds(own.session_timeout_ms - own.heartbeat_interval_ms);
-  if (group->changed + milliseconds(longest) >= clues_.ends.at(member).at + session)
-    return std::nullopt;
+  const Instant last_seen = prepares ? clues_.ends.at(member).at : group->changed;
+  if (group->changed + milliseconds(longest) >= last_seen + session) return std::nullopt;
   return shorter("max.poll.interval.ms", Advice::Scope::kClient, longest,
                  own.heartbeat_interval_ms + 1000);
 }

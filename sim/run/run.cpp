@@ -84,7 +84,8 @@ void Run::State::on_event(const world::EventView& event) {
   suite.on_event(world, event);
   const Scene scene = this->scene();
   const bool has_notes = !event.effects->notes.empty();
-  if (has_notes || hindrances.watches_quotas()) hindrances.on_event(event);
+  if (has_notes || !event.effects->marks.empty() || hindrances.watches_quotas())
+    hindrances.on_event(event);
   group_costs.on_event(world, suite.state(), event, subscribed);
   feed.on_event(scene, event);
   surprises.on_event(scene, event);

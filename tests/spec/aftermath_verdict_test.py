@@ -173,6 +173,25 @@ class Followers(Case):
             self.assertIn('under min ISR', str(result['availability']))
             self.assertNotIn('throttle', str(result['availability']))
 
+    def test_a_throttle_is_the_cause_also_between_two_fetches(self):
+        """10 MB take 50 s at 200 KB/s, and a fetch of 1 MB is due every 5 s."""
+        def moved(min_isr, replicas, seed):
+            return run('--seed', seed, phases=[{'chaos': '80s'}],
+                       topics=[{'name': 't', 'assignment': [[1]],
+                                'config': {'min.insync.replicas': min_isr}}],
+                       clients=[producer(rate='1000/s', records=1000, **{'value size': '10KiB'}),
+                                producer(rate='1/s')],
+                       faults=[{'at': '3s',
+                                'throttle replication': {'topic': 't', 'limit': '200KiB/s'}},
+                               {'at': '5s',
+                                'reassign': {'partition': 't-0', 'replicas': replicas}}])
+        for seed in '1', '3':
+            cause = self.wait(moved(2, [1, 2], seed), 'without_writes', 38, 52,
+                              'replication throttle', 'min.insync.replicas')
+            self.assertGreater(cause['lasted_s'], 37)
+        # Two followers stay below their own limits, so only the leader throttles.
+        self.assertEqual(moved(1, [1, 2, 3], '1')['faults_without_effect'], [])
+
     def test_a_reassignment_that_still_copies_violates_nothing(self):
         throttle = {'at': '11s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}}
 

@@ -129,5 +129,21 @@ class FullGroup(Case):
         self.assertIn('GROUP_MAX_SIZE_REACHED', str(result))
 
 
+class DeadStaticMember(Case):
+    def test_a_rebalance_drops_it_after_two_rebalance_timeouts_unless_its_session_is_shorter(self):
+        """It dies at 10 s, and another member joins at 12 s."""
+        for session, seconds, setting in (('300s', 62, 'max.poll.interval.ms'),
+                                          ('50s', 62, 'max.poll.interval.ms'),
+                                          ('20s', 19, 'session.timeout.ms')):
+            config = {'session.timeout.ms': session, 'max.poll.interval.ms': '30s'}
+            result = run('--explain', topics=[{'name': 't', 'partitions': 2}],
+                         clients=[producer(rate='20/s', keys={'uniform': [0, 50]}),
+                                  member(name='w', count=2, static=True, config=config)],
+                         faults=[{'at': '10s', 'crash': 'client(w-1)'}, {'at': '12s', 'join': 'g'}],
+                         phases=[{'chaos': '110s'}])
+            self.wait(result, 'without_reads', seconds - 2, seconds + 2, 'member died', setting)
+            self.assertTrue(all(one['effect'] for one in result['experiments']), session)
+
+
 if __name__ == '__main__':
     unittest.main()

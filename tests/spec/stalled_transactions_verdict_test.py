@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Applications that commit nothing although no call of theirs waits, and TLS faults between the
-brokers of a transaction. Finds the program in $LOGARIUM."""
+"""Applications that commit nothing although no call of theirs waits, TLS faults between the brokers
+of a transaction, and transactions that end late. Finds the program in $LOGARIUM."""
 
 import unittest
 
-from verdict_test import Case, copier, producer, run
+from verdict_test import COMMITTED, Case, copier, producer, run
 
 
 def chaos(clients, *faults, **more):
@@ -85,6 +85,69 @@ class BetweenBrokers(Case):
         result = self.secured({'slow handshake': {'target': 'broker(2)', 'by': '6s'}}, 'broker(2)')
         cause = self.wait(result, 'without_commits', 5, 8, 'slow handshake')
         self.assertEqual(cause['node'], 'broker-2')
+
+
+class EndsLate(Case):
+    """A producer dies at 5.5 s. Its timeout of 10 s runs out before the coordinator's check at 20 s
+    of the cluster's clock."""
+
+    def abandoned(self, fault, min_isr=2, min_isr_of_log=2, options=()):
+        config = {'transactional.id': 'p', 'transaction.timeout.ms': '10s'}
+        return run(
+            *options, phases=[{'chaos': '60s'}],
+            cluster={'config': {'transaction.state.log.num.partitions': 1,
+                                'transaction.state.log.min.isr': min_isr_of_log}},
+            topics=[{'name': 't', 'assignment': [[1, 2, 3]],
+                     'config': {'min.insync.replicas': min_isr}}],
+            clients=[producer(name='p', rate='20/s', config=config,
+                              **{'transaction duration': '1s'}),
+                     producer(name='q', rate='20/s', records=115),
+                     {'consumer': {'assign': 't', 'config': COMMITTED}}],
+            faults=[{'at': '5.5s', 'crash': 'client(p-1)'}, fault])
+
+    AWAY = {'at': '6s', 'for': '44s', 'stop': 'broker(3)'}
+
+    def assert_setting_decides(self, result, most_s):
+        self.assertLess(min(one['after_s'] for one in result['experiments']), most_s)
+        self.assertTrue(all(one['effect'] for one in result['experiments']), result['experiments'])
+
+    def test_a_partition_under_min_isr_refuses_the_marker(self):
+        result = self.abandoned(self.AWAY, min_isr=3, options=['--explain'])
+        cause = self.wait(result, 'without_reads', 44, 47, 'under min ISR', 'min.insync.replicas')
+        self.assertAlmostEqual(cause['lasted_s'], 30, delta=2)
+        self.assertIn('marker', cause['text'])
+        self.assert_setting_decides(result, 16)
+
+    def test_the_coordinator_cannot_write_the_abort(self):
+        result = self.abandoned(self.AWAY, min_isr_of_log=3, options=['--explain'])
+        cause = self.wait(result, 'without_reads', 44, 56, '__transaction_state: under min ISR',
+                          'transaction.state.log.min.isr')
+        self.assertAlmostEqual(cause['lasted_s'], 30, delta=2)
+        self.assert_setting_decides(result, 16)
+
+    def test_a_stopped_follower_that_nothing_needs_is_no_cause(self):
+        self.wait(self.abandoned(self.AWAY), 'without_reads', 13, 16, 'open transaction',
+                  'transaction.timeout.ms')
+
+    def test_transactions_for_a_deleted_topic_do_not_blame_their_timeout(self):
+        config = {'transactional.id': 'p', 'transaction.timeout.ms': '10s'}
+        result = chaos([producer(rate='20/s', config=config, **{'transaction duration': '5s'})],
+                       {'at': '7s', 'delete topic': 't'},
+                       {'at': '37s', 'create topic': {'name': 't'}})
+        self.wait(result, 'without_commits', 30, 33, 'UNKNOWN_TOPIC')
+        self.assertNotIn('transaction.timeout.ms', str(result['availability']))
+
+    def test_set_reaches_a_transaction_log_that_the_scenario_lists(self):
+        log = {'name': '__transaction_state', 'assignment': [[1, 2, 3]],
+               'config': {'min.insync.replicas': 2}}
+        case = {'topics': [{'name': 't'}, log], 'clients': [bank()], 'phases': [{'chaos': '40s'}],
+                'faults': [{'at': '5s', 'for': '30s', 'stop': 'broker(3)'}]}
+        self.assertEqual(stalled(run(**case)), 0)
+        result = run('--set', 'transaction.state.log.min.isr=3', **case)
+        self.assertAlmostEqual(stalled(result), 30, delta=2)
+        result = run(cluster={'config': {'transaction.state.log.min.isr': 3}}, **case)
+        self.assertEqual(stalled(result), 0)
+        self.assertIn('transaction.state.log.min.isr has no effect', str(result))
 
 
 if __name__ == '__main__':
