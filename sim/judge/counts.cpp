@@ -42,7 +42,7 @@ class PartitionWaits {
     by_name_.add({without_incarnation(wait.topic), wait.partition, client}, wait);
   }
   [[nodiscard]] Duration worst() const { return std::max(each_.worst, by_name_.sum().worst); }
-  [[nodiscard]] Duration all() const { return each_.all; }
+  [[nodiscard]] Duration all() const { return by_name_.sum().all; }
 
  private:
   WaitSum each_;
@@ -222,13 +222,13 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
     producers.add(wait.id, wait);
     if (filter.client.empty()) continue;
     writes.add(wait, wait.id);
-    unwritten.add({wait.topic, wait.partition}, wait);
+    unwritten.add({without_incarnation(wait.topic), wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreadable) {
     if (!has_topic(filter, wait.topic) || !has_reader(filter, run_.history().readers()[wait.id]))
       continue;
     reads.add(wait, wait.id);
-    unread.add({wait.topic, wait.partition}, wait);
+    unread.add({without_incarnation(wait.topic), wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreplicated) {
     if (has_topic(filter, wait.topic)) replication.add(wait);

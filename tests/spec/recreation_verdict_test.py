@@ -269,5 +269,20 @@ class DeletedForGood(Case):
         self.assertEqual(result['counts']['delivered twice'], 0)
 
 
+class WaitsAcross(Case):
+    def test_records_that_wait_for_both_topics_count_once(self):
+        """From the crash at 10 s until the new topic takes them after 31 s."""
+        topic = {'name': 't', 'replication.factor': 1}
+        counts = run(topics=[topic], clients=[producer(name='p', rate='10/s')],
+                     phases=[{'chaos': '40s'}],
+                     expect={'at most': {'partition-seconds without writes of client p': 30}},
+                     faults=[{'at': '10s', 'crash': 'leader(t-0)'},
+                             {'at': '30s', 'delete topic': 't'},
+                             {'at': '31s', 'create topic': topic}])['counts']
+        for narrowed in '', ' of client p':
+            self.assertAlmostEqual(counts[f'partition-seconds without writes{narrowed}'], 22,
+                                   delta=1)
+
+
 if __name__ == '__main__':
     unittest.main()
