@@ -2,6 +2,7 @@
 // Where the defaults of ZooKeeper mode, those of Kafka 3.9, are not those of KRaft mode, and which
 // configs belong to one mode.
 
+#include <cstdint>
 #include <string_view>
 
 #include "engine/config/broker_config.hpp"
@@ -12,6 +13,7 @@ namespace logarium::zk_mode {
 [[nodiscard]] inline ServerConfig with_defaults(ServerConfig config) {
   config.broker.leader_imbalance_per_broker_percentage = 10;
   config.broker.logarium_transaction_version = 0;
+  config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;  // until KIP-1030
   return config;
 }
 

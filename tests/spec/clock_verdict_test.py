@@ -62,5 +62,17 @@ class Retention(Case):
             self.assertNotIn('broker-3 deleted', text)
 
 
+class FutureTimestamps(Case):
+    def test_only_kafka_4_refuses_them_by_default(self):
+        """20 records a second for 20 s."""
+        ahead = {'at': '5s', 'for': '20s', 'clock offset': {'target': 'clients', 'by': '2h'}}
+        limit = '--set', 'message.timestamp.after.max.ms=3600000'
+        for mode, options, failed in (('kraft', (), 400), ('zookeeper', (), 0),
+                                      ('zookeeper', limit, 400)):
+            result = run(*options, cluster={'metadata': mode}, clients=[producer(rate='20/s')],
+                         faults=[ahead], phases=[{'chaos': '30s'}])
+            self.assertAlmostEqual(result['counts']['failed'], failed, delta=2)
+
+
 if __name__ == '__main__':
     unittest.main()
