@@ -25,13 +25,6 @@ struct SourceDocument {
   std::vector<SourceLine> lines;  // that are neither empty nor comments
 };
 
-std::string unquoted(std::string_view text) {
-  text = without_blanks(text);
-  const bool quoted =
-      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
-  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
-}
-
 std::vector<SourceDocument> documents_in(std::string_view text) {
   std::vector<SourceDocument> out(1);
   for (int number = 1; !text.empty(); ++number) {
@@ -122,8 +115,9 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
         yaml ? nested_entries(document) : Result<Entries>(flat_entries(document.text));
     if (!read) return read.error();
     if (!out.empty() && std::ranges::any_of(read.value(), selects_profile)) {
-      notes.add(Notes::Kind::kLeftOut,
-                "documents for Spring profiles; to import one, remove its on-profile line");
+      notes.add(
+          Notes::Kind::kLeftOut,
+          "documents for Spring profiles; to import one, remove the line that names its profile");
     } else {
       for (const Entries& entries : {read.value(), flat_entries(yaml ? document.variables : "")}) {
         for (const auto& entry : entries) out.push_back({entry.name, unquoted(entry.value)});

@@ -32,7 +32,7 @@ void settle_sizes(Facts& facts) {
   const Properties servers = common_config(facts);
   for (auto& [name, topic] : facts.topics) {
     if (metadata::is_internal(name)) continue;
-    if (topic.record_bytes && !is_compacted(topic, servers)) {
+    if (topic.record_bytes && (topic.size_observed || !is_compacted(topic, servers))) {
       topic.record_bytes = std::clamp(*topic.record_bytes, kBytesMin, kBytesMax);
       facts.notes.add(Notes::Kind::kAssumed,
                       "a value is as large as a stored record on average, up to 900 KB");

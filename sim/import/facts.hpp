@@ -38,6 +38,7 @@ struct TopicFacts {
   Properties config;
   std::optional<std::int64_t> records_per_hour;
   std::optional<std::int64_t> record_bytes;
+  bool size_observed = false;            // that is of new records, not the average of the log
   std::vector<double> partition_shares;  // of the records; empty: about equal, or not known
 };
 

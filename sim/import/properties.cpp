@@ -284,7 +284,9 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   std::string plain = without_markup(text, file, facts.notes);
   const Result<bool> listed = read_kafka_configs(plain, file, facts);
   if (!listed) return listed.error();
-  const std::vector<Entries> servers = server_entries(plain, facts.notes);
+  const Result<std::string> configs = with_variables_as_configs(plain);
+  if (!configs) return Error{file + ": " + configs.error().message};
+  const std::vector<Entries> servers = server_entries(configs.value(), facts.notes);
   const auto of_servers = [](const live::PropertyLine& entry) {
     return scenario::is_of_servers(entry.name) &&
            !scenario::has_config(ConfigKind::kProducer, entry.name);

@@ -39,6 +39,12 @@ struct Step {
 // By partition: the records that were added during the observation, and those that are stored.
 struct Traffic {
   std::vector<double> added, stored;
+  // Of the partitions whose logs have grown, and of those whose size is known.
+  double grown_records = 0, grown_bytes = 0, stored_bytes = 0;
+};
+
+struct Logs {
+  ByPartition bytes, ends;
 };
 
 double sum_of(const std::vector<double>& all) {
@@ -63,6 +69,42 @@ std::vector<double> uneven_shares(const Traffic& traffic, double record_bytes) {
   std::vector<double> out = added;
   for (const double all = sum_of(added); double& one : out) one /= all;
   return out;
+}
+
+Traffic traffic_of(const std::string& name, const TopicFacts& topic, const Logs& before,
+                   const Logs& after, const ByPartition& starts) {
+  Traffic out;
+  for (const auto& [index, replicas] : topic.replicas) {
+    const PartitionName key{name, index};
+    if (!before.ends.contains(key) || !after.ends.contains(key)) continue;
+    const auto since = [end = after.ends.at(key)](std::int64_t offset) {
+      return static_cast<double>(std::max<std::int64_t>(0, end - offset));
+    };
+    const bool sized = starts.contains(key) && after.bytes.contains(key);
+    out.added.push_back(since(before.ends.at(key)));
+    out.stored.push_back(sized ? since(starts.at(key)) : 0);
+    if (!sized) continue;
+    out.stored_bytes += static_cast<double>(after.bytes.at(key));
+    // A log that has shrunk has lost a segment to retention or compaction.
+    if (!before.bytes.contains(key) || after.bytes.at(key) <= before.bytes.at(key)) continue;
+    out.grown_records += out.added.back();
+    out.grown_bytes += static_cast<double>(after.bytes.at(key) - before.bytes.at(key));
+  }
+  return out;
+}
+
+// The average of a log is the last resort: its first segment may hold records that were deleted.
+void set_load(const Traffic& traffic, double hours, TopicFacts& topic) {
+  constexpr double kMost = 1e12;
+  topic.records_per_hour =
+      static_cast<std::int64_t>(std::min(kMost, sum_of(traffic.added) / hours));
+  topic.size_observed = traffic.grown_records > 0;
+  const double records = topic.size_observed ? traffic.grown_records : sum_of(traffic.stored);
+  const double bytes = topic.size_observed ? traffic.grown_bytes : traffic.stored_bytes;
+  if (records == 0 || bytes == 0) return;
+  topic.record_bytes = static_cast<std::int64_t>(std::min(kMost, bytes / records));
+  if (std::ssize(traffic.added) == topic.partitions)
+    topic.partition_shares = uneven_shares(traffic, bytes / records);
 }
 
 class ClusterReader {
@@ -100,6 +142,7 @@ class ClusterReader {
     for (const auto& topic : metadata.topics) {
       const std::string name = topic.name.value_or("");
       if (topic.error_code != ErrorCode::kNone) unread("topics", name_of(topic.error_code), name);
+      ids_[name] = topic.topic_id;
       for (const auto& partition : topic.partitions) {
         if (const Result<> added = add_partition(name, partition); !added) return added;
       }
@@ -361,41 +404,50 @@ class ClusterReader {
     return out;
   }
 
+  // No leader would answer for a deleted topic, and a new one has other offsets.
+  void forget_deleted_topics() {
+    const auto answer = Step(target_).admin.ask(admin::metadata_request(std::nullopt));
+    if (!answer) return;
+    std::map<std::string, Uuid> now;
+    for (const auto& topic : protocol::as<protocol::MetadataResponse>(answer.value()).topics)
+      now[topic.name.value_or("")] = topic.topic_id;
+    std::erase_if(ids_, [&](const auto& one) {
+      const auto& [name, id] = one;
+      if (now.contains(name) && now.at(name) == id) return false;
+      if (!now.contains(name)) facts_.topics.erase(name);
+      facts_.notes.add(Notes::Kind::kLeftOut,
+                       now.contains(name) ? "the traffic of topics that were re-created meanwhile"
+                                          : "topics that were deleted meanwhile",
+                       name);
+      return true;
+    });
+    std::erase_if(leaders_, [this](const auto& one) { return !ids_.contains(one.first.first); });
+  }
+
+  // A request that waits for one leader has the others' offsets from its beginning. So the sizes
+  // come first, and the time is taken between the two.
+  Logs logs(admin::Client::Clock::time_point& time) {
+    ByPartition bytes = sizes();
+    time = admin::Client::Clock::now();
+    return {std::move(bytes), offsets(admin::Client::kAtEnd)};
+  }
+
   void read_traffic(Duration observe) {
-    using Clock = admin::Client::Clock;
     if (leaders_.empty()) return;
-    // A request that waits for one leader has the others' offsets from its beginning.
-    const Clock::time_point start = Clock::now();
-    const ByPartition before = offsets(admin::Client::kAtEnd);
+    admin::Client::Clock::time_point start, end;
+    const Logs before = logs(start);
     std::this_thread::sleep_for(std::chrono::nanoseconds(observe.ns));
-    const std::chrono::duration<double, std::ratio<3600>> hours = Clock::now() - start;
-    const ByPartition ends = offsets(admin::Client::kAtEnd);
-    const ByPartition bytes = sizes();
+    forget_deleted_topics();
+    if (leaders_.empty()) return;
+    const Logs after = logs(end);
     const ByPartition starts = offsets(admin::Client::kAtStart);
+    const std::chrono::duration<double, std::ratio<3600>> hours = end - start;
     for (auto& [name, topic] : facts_.topics) {
-      Traffic traffic;
-      double stored_bytes = 0;
-      for (const auto& [index, replicas] : topic.replicas) {
-        const PartitionName key{name, index};
-        if (!before.contains(key) || !ends.contains(key)) continue;
-        const auto since = [end = ends.at(key)](std::int64_t offset) {
-          return static_cast<double>(std::max<std::int64_t>(0, end - offset));
-        };
-        const bool sized = starts.contains(key) && bytes.contains(key);
-        traffic.added.push_back(since(before.at(key)));
-        traffic.stored.push_back(sized ? since(starts.at(key)) : 0);
-        if (sized) stored_bytes += static_cast<double>(bytes.at(key));
-      }
-      const bool whole = std::ssize(traffic.added) == topic.partitions;
-      if (!whole) unread("offsets of partitions", "no leader responded", name);
-      if (traffic.added.empty()) continue;
-      constexpr double kMost = 1e12;
-      topic.records_per_hour =
-          static_cast<std::int64_t>(std::min(kMost, sum_of(traffic.added) / hours.count()));
-      const double stored = sum_of(traffic.stored);
-      if (stored == 0 || stored_bytes == 0) continue;
-      topic.record_bytes = static_cast<std::int64_t>(std::min(kMost, stored_bytes / stored));
-      if (whole) topic.partition_shares = uneven_shares(traffic, stored_bytes / stored);
+      if (!ids_.contains(name)) continue;
+      const Traffic traffic = traffic_of(name, topic, before, after, starts);
+      if (std::ssize(traffic.added) != topic.partitions)
+        unread("offsets of partitions", "no leader responded", name);
+      if (!traffic.added.empty()) set_load(traffic, hours.count(), topic);
     }
   }
 
@@ -403,6 +455,7 @@ class ClusterReader {
   Facts& facts_;
   std::set<BrokerId> live_;
   std::map<PartitionName, BrokerId> leaders_;
+  std::map<std::string, Uuid> ids_;  // of the topics
 };
 
 }  // namespace

@@ -236,6 +236,8 @@ std::string TopicLines::add_partition() {
   has_isr_column_ = has(Label::kIsr);
   if (ends_early || (!whole && std::ssize(replicas) < facts_.topics[topic].replication_factor))
     return fmt::format("the replicas of {} are cut off", name);
+  if (last_ == Label::kReplicas && has(Label::kLeader) && !has(Label::kIsr))
+    facts_.notes.add(Notes::Kind::kAssumed, "lines that end before \"Isr:\" have whole ids", name);
   const auto remove = [&](Label label, const char* note) {
     if (remove_replicas(replicas, ids_in(value(label))))
       facts_.notes.add(Notes::Kind::kAssumed, note, name);

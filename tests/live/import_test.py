@@ -125,7 +125,7 @@ def check_traffic(bootstrap, folder):
         settled = members == [('billing', 'orders', 2)] and re.search(
             r'were idle: audit (?!orders)', notes
         )
-        # Records that arrive between two requests weigh less as the log grows.
+        # A record may arrive between the requests for the size and the end of a log.
         size = clients(scenario, 'producer')[1].get('value size', '')
         return settled and re.fullmatch(r'10\d\dB|1KiB', size) and (notes, text)
 
@@ -237,29 +237,63 @@ def a_cluster_on_zookeeper_keeps_its_mode():
 
 def a_hot_partition_keeps_its_share():
     with Lab('--topic', 'hot:3', '--topic', 'even:3') as lab:
-        stop = threading.Event()
-        batches = [('hot', 1), *(('even', partition) for partition in range(3))]
-
-        def feed():
-            writer = lab.client()
-            while not stop.wait(0.02):
-                for topic, partition in batches:
-                    writer.produce([('key', 'x' * 2000)] * 20, topic=topic, index=partition)
-
         def with_weights():
             scenario, notes, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '1s')
             even, hot = clients(scenario, 'producer')
             return 'partition weights' in hot and (even, hot['partition weights'], notes)
 
-        thread = threading.Thread(target=feed)
-        thread.start()
-        try:
+        batches = [('hot', 1), *(('even', partition) for partition in range(3))]
+        with feeding(lab, batches, 2000):
             even, weights, notes = eventually(with_weights, 'weights for the hot partition')
-        finally:
-            stop.set()
-            thread.join()
     check(weights[0] == weights[2] == 10 and weights[1] >= 30, f'{weights}')
     check('partition weights' not in even and 'average, in: hot ' in notes, notes)
+
+
+@contextlib.contextmanager
+def feeding(lab, partitions, size):
+    stop = threading.Event()
+
+    def feed():
+        writer = lab.client()
+        while not stop.wait(0.02):
+            for topic, index in partitions:
+                writer.produce([('key', 'x' * size)] * 20, topic=topic, index=index)
+
+    thread = threading.Thread(target=feed)
+    thread.start()
+    try:
+        yield
+    finally:
+        stop.set()
+        thread.join()
+
+
+def the_size_is_that_of_new_records():
+    with Lab('--topic', 'trimmed') as lab:
+        logarium(lab.bootstrap, 'topics', 'create', 'compacted', '--partitions', '1',
+                 '--config', 'cleanup.policy=compact')
+        for _ in range(20):
+            lab.client().produce([('key', 'x' * 5000)] * 100, topic='trimmed')
+        lab.fault({'delete records': 'trimmed-0'})
+
+        def sizes_are_right():
+            scenario, _, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '1s')
+            sizes = [one.get('value size', '') for one in clients(scenario, 'producer')]
+            return len(sizes) == 2 and all(re.fullmatch(r'5[0-4]\dB', size) for size in sizes)
+
+        with feeding(lab, [('trimmed', 0), ('compacted', 0)], 500):
+            eventually(sizes_are_right, 'values of about 500 bytes')
+
+
+def topics_are_deleted_during_the_observation():
+    with Lab('--topic', 'again', '--topic', 'gone', '--topic', 'kept') as lab:
+        listed = {'request': 'ListOffsets'}
+        lab.fault([{'when': listed, 'delete topic': name} for name in ('again', 'gone')]
+                  + [{'when': listed, 'delay': '500ms', 'create topic': {'name': 'again'}}])
+        scenario, notes, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '3s')
+    check([one['topic'] for one in clients(scenario, 'producer')] == ['again', 'kept'], notes)
+    check('deleted meanwhile: gone' in notes and 're-created meanwhile: again' in notes, notes)
+    check('were idle: kept' in notes and 'could not be read' not in notes, notes)
 
 
 def client_quotas_are_listed_as_left_out():
@@ -316,6 +350,8 @@ if __name__ == '__main__':
                 a_secured_cluster_is_imported_without_its_secrets,
                 a_cluster_on_zookeeper_keeps_its_mode,
                 a_hot_partition_keeps_its_share,
+                the_size_is_that_of_new_records,
+                topics_are_deleted_during_the_observation,
                 client_quotas_are_listed_as_left_out,
                 dynamic_configs_override_a_file,
                 a_cluster_that_does_not_respond_gives_no_scenario,

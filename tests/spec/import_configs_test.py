@@ -44,6 +44,26 @@ class KafkaConfigs(unittest.TestCase):
             self.assertEqual(scenario['clients'][0]['producer'].get('transaction duration'), wanted)
             self.assertNotIn('pay-', str(scenario))
 
+    def test_the_variables_of_a_container_give_the_same_as_its_file(self):
+        wanted = self.imported(CLEAN, servers=[f'node.id=7\nbroker.rack=a\n{MIN_ISR}=3\n'])
+        variables = ('NODE_ID', '7'), ('BROKER_RACK', 'a'), ('MIN_INSYNC_REPLICAS', '3')
+        for head, form in (('', 'KAFKA_{}={}'), ('', 'export KAFKA_CFG_{}="{}"'),
+                           ('environment:\n', "  KAFKA_{}: '{}'  # why"),
+                           ('environment:\r\n', '  - "KAFKA_{}={}"\r'),
+                           ('docker run \\\n', '  -e KAFKA_{}={} \\')):
+            text = head + ''.join(form.format(*one) + '\n' for one in (
+                *variables, ('SSL_KEY_PASSWORD', 'hush'), ('OPTS', '-Dpassword=hush')))
+            self.assertEqual(self.imported(CLEAN, servers=[text])['cluster'], wanted['cluster'])
+            self.assertNotIn('hush', self.printed)
+        import_test.Import.refused(self, 'several servers', CLEAN,
+                                   servers=['KAFKA_NODE_ID=0\nKAFKA_NODE_ID=7\n'])
+
+    def test_a_single_line_without_its_isr_gets_a_note(self):
+        line = 'Topic: t Partition: 0 Leader: 101 Replicas: 101,102,10'
+        for text, noted in (line, True), (line + ' Isr: 101,102,10', False):
+            self.imported(text)
+            self.assertEqual('have whole ids: t-0' in self.notes, noted)
+
     def test_transactions_that_are_left_out_get_a_note(self):
         for line, noted in (('transactional.id=pay-1', False),
                             ('processing.guarantee=exactly_once_v2', True),
