@@ -21,6 +21,7 @@
 #include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/servers.hpp"
+#include "sim/scenario/target.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -340,6 +341,24 @@ void note_topics(Drill& drill, std::string_view note, std::vector<std::string> n
                                     more > 0 ? fmt::format(" and {} more", more) : ""));
 }
 
+// Their producers do not wait for followers, so only a reader would.
+void note_unread_topics(Drill& drill) {
+  std::set<std::string> names;
+  for (const scenario::Client& client : drill.steady.clients) {
+    if (scenario::config_number(client.config, "acks", -1) != -1) names.insert(client.topic);
+  }
+  for (const scenario::Client& client : drill.steady.clients) {
+    for (const std::string& read : client.group.empty() ? client.assign : client.topics) {
+      const auto partition = scenario::parse_partition(read);
+      names.erase(partition && !drill.layout.topics.contains(read) ? partition->topic : read);
+    }
+  }
+  note_topics(drill,
+              "acknowledged records can stay unreadable without showing, since a topic has "
+              "acks=0 or 1 and no consumer",
+              {names.begin(), names.end()});
+}
+
 void note_unclean_elections(Drill& drill) {
   const std::string name = "unclean.leader.election.enable";
   const auto allows = [&name](const scenario::ConfigMap& config) {
@@ -420,6 +439,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_idle_topics(drill, options.lasts);
   note_brokers_without_rack(drill);
   note_weak_acks(drill);
+  note_unread_topics(drill);
   note_unclean_elections(drill);
   if (const std::string_view tight = scenario::tight_setting(drill.steady); !tight.empty())
     drill.notes.push_back(scenario::batches_notice(tight));

@@ -58,6 +58,13 @@ class Drill(Case):
         self.assertRegex(report('rack', '--no-advice', **scenario),
                          r'topics .*\bt (59|6[01])\.\d s')
 
+    def test_a_note_names_topics_whose_unreplicated_records_nobody_reads(self):
+        weak = producer(rate='10/s', config={'acks': '1'})
+        for clients, noted in (([weak], True), ([KEYED], False), ([weak, member()], False),
+                               ([weak, {'consumer': {'assign': 't-0'}}], False)):
+            text = report('disk', '--no-advice', '--for', '5s', clients=clients)
+            self.assertEqual('acks=0 or 1 and no consumer: t' in text, noted, text)
+
     def test_more_failed_sends_rank_above_a_longer_wait(self):
         def writer(topic, rate, timeout):
             config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': timeout}
