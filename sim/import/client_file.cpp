@@ -25,6 +25,13 @@ struct SourceDocument {
   std::vector<SourceLine> lines;  // that are neither empty nor comments
 };
 
+std::string unquoted(std::string_view text) {
+  text = without_blanks(text);
+  const bool quoted =
+      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
+  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
+}
+
 std::vector<SourceDocument> documents_in(std::string_view text) {
   std::vector<SourceDocument> out(1);
   for (int number = 1; !text.empty(); ++number) {

@@ -1,13 +1,11 @@
 #include "sim/import/config_text.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <set>
 #include <utility>
 
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/value_text.hpp"
-#include "engine/live/environment.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/markup.hpp"
 #include "sim/import/pasted.hpp"
@@ -124,45 +122,6 @@ LoggedConfigs logged_configs(std::string_view text, Notes& notes) {
     out.properties.append(kept ? lines[i] : "") += '\n';
     continues = kept && lines[i].ends_with('\\');
   }
-  return out;
-}
-
-std::string unquoted(std::string_view text) {
-  text = without_blanks(text);
-  const bool quoted =
-      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
-  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
-}
-
-// As in an env file, a shell script, the options of `docker run` or a Compose file.
-Result<std::string> with_variables_as_configs(std::string_view text) {
-  std::string out;
-  std::set<std::string> ids;
-  for (const auto part : std::views::split(text, '\n')) {
-    const std::string_view line(part);
-    std::string_view bare = without_blanks(line.substr(0, line.find(" #")));
-    for (const std::string_view prefix : {"- ", "export ", "-e ", "--env "}) {
-      if (bare.starts_with(prefix)) bare.remove_prefix(prefix.size());
-    }
-    if (bare.ends_with(" \\")) bare.remove_suffix(2);
-    const std::string entry = unquoted(bare);
-    const std::size_t end = entry.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
-    if (!entry.starts_with("KAFKA_") || end == std::string::npos ||
-        (entry[end] != '=' && entry[end] != ':')) {
-      out.append(line).push_back('\n');
-      continue;
-    }
-    // A backslash of the shell must not join it to the line before.
-    if (out.ends_with("\\\n")) out.erase(out.size() - 2, 1);
-    for (const auto& one :
-         live::settings_in({{entry.substr(0, end), unquoted(entry.substr(end + 1))}})) {
-      if (one.name == "node.id" || one.name == "broker.id") ids.insert(one.value);
-      if (!one.name.starts_with("logarium.")) out += one.name + '=' + one.value;
-    }
-    out += '\n';
-  }
-  if (ids.size() > 1 && !text.contains("==> "))
-    return Error{"it has the KAFKA_* variables of several servers; give each its own file"};
   return out;
 }
 

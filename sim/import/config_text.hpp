@@ -24,13 +24,6 @@ struct LoggedConfigs {
 };
 [[nodiscard]] LoggedConfigs logged_configs(std::string_view text, Notes& notes);
 
-// Without blanks around it, and then without one pair of quotes.
-[[nodiscard]] std::string unquoted(std::string_view text);
-
-// Turns the lines with a container's KAFKA_* variables into configs, as its image does. Error: they
-// are those of several servers.
-[[nodiscard]] Result<std::string> with_variables_as_configs(std::string_view text);
-
 // The configs of each server that the text describes.
 [[nodiscard]] std::vector<Entries> server_entries(std::string_view text, Notes& notes);
 

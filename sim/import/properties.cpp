@@ -12,6 +12,7 @@
 #include "sim/import/configs.hpp"
 #include "sim/import/kafka_configs.hpp"
 #include "sim/import/markup.hpp"
+#include "sim/import/variables.hpp"
 #include "sim/scenario/config_names.hpp"
 
 namespace logarium::importer {

@@ -44,7 +44,11 @@ struct Traffic {
 };
 
 struct Logs {
-  ByPartition bytes, ends;
+  admin::Client::Clock::time_point time;
+  ByPartition bytes, ends, starts;
+  [[nodiscard]] bool has(const PartitionName& key) const {
+    return bytes.contains(key) && ends.contains(key) && starts.contains(key);
+  }
 };
 
 double sum_of(const std::vector<double>& all) {
@@ -71,24 +75,28 @@ std::vector<double> uneven_shares(const Traffic& traffic, double record_bytes) {
   return out;
 }
 
-Traffic traffic_of(const std::string& name, const TopicFacts& topic, const Logs& before,
-                   const Logs& after, const ByPartition& starts) {
+// Retention and compaction hide a log's growth. They move its start, or make it shrink.
+void add_growth(const PartitionName& key, const Logs& before, const Logs& after, Traffic& out) {
+  if (!before.has(key) || !after.has(key) || before.starts.at(key) != after.starts.at(key) ||
+      after.bytes.at(key) < before.bytes.at(key))
+    return;
+  out.grown_records += static_cast<double>(after.ends.at(key) - before.ends.at(key));
+  out.grown_bytes += static_cast<double>(after.bytes.at(key) - before.bytes.at(key));
+}
+
+Traffic traffic_of(const std::string& name, const TopicFacts& topic, const std::vector<Logs>& all) {
   Traffic out;
+  const Logs &first = all.front(), &last = all.back();
   for (const auto& [index, replicas] : topic.replicas) {
     const PartitionName key{name, index};
-    if (!before.ends.contains(key) || !after.ends.contains(key)) continue;
-    const auto since = [end = after.ends.at(key)](std::int64_t offset) {
+    if (!first.ends.contains(key) || !last.ends.contains(key)) continue;
+    const auto since = [end = last.ends.at(key)](std::int64_t offset) {
       return static_cast<double>(std::max<std::int64_t>(0, end - offset));
     };
-    const bool sized = starts.contains(key) && after.bytes.contains(key);
-    out.added.push_back(since(before.ends.at(key)));
-    out.stored.push_back(sized ? since(starts.at(key)) : 0);
-    if (!sized) continue;
-    out.stored_bytes += static_cast<double>(after.bytes.at(key));
-    // A log that has shrunk has lost a segment to retention or compaction.
-    if (!before.bytes.contains(key) || after.bytes.at(key) <= before.bytes.at(key)) continue;
-    out.grown_records += out.added.back();
-    out.grown_bytes += static_cast<double>(after.bytes.at(key) - before.bytes.at(key));
+    out.added.push_back(since(first.ends.at(key)));
+    out.stored.push_back(last.has(key) ? since(last.starts.at(key)) : 0);
+    if (last.has(key)) out.stored_bytes += static_cast<double>(last.bytes.at(key));
+    for (std::size_t i = 1; i < all.size(); ++i) add_growth(key, all[i - 1], all[i], out);
   }
   return out;
 }
@@ -98,7 +106,7 @@ void set_load(const Traffic& traffic, double hours, TopicFacts& topic) {
   constexpr double kMost = 1e12;
   topic.records_per_hour =
       static_cast<std::int64_t>(std::min(kMost, sum_of(traffic.added) / hours));
-  topic.size_observed = traffic.grown_records > 0;
+  topic.size_observed = traffic.grown_records > 0 && traffic.grown_bytes > 0;
   const double records = topic.size_observed ? traffic.grown_records : sum_of(traffic.stored);
   const double bytes = topic.size_observed ? traffic.grown_bytes : traffic.stored_bytes;
   if (records == 0 || bytes == 0) return;
@@ -360,6 +368,7 @@ class ClusterReader {
 
   // Of the partitions whose leaders respond.
   ByPartition offsets(std::int64_t time) {
+    if (leaders_.empty()) return {};
     auto request = std::make_shared<protocol::ListOffsetsRequest>();
     request->replica_id = -1;
     for (const auto& [name, leader] : leaders_) {
@@ -426,25 +435,29 @@ class ClusterReader {
 
   // A request that waits for one leader has the others' offsets from its beginning. So the sizes
   // come first, and the time is taken between the two.
-  Logs logs(admin::Client::Clock::time_point& time) {
-    ByPartition bytes = sizes();
-    time = admin::Client::Clock::now();
-    return {std::move(bytes), offsets(admin::Client::kAtEnd)};
+  Logs logs() {
+    Logs out{{}, sizes(), {}, {}};
+    out.time = admin::Client::Clock::now();
+    out.ends = offsets(admin::Client::kAtEnd);
+    std::erase_if(leaders_, [&out](const auto& one) { return !out.ends.contains(one.first); });
+    out.starts = offsets(admin::Client::kAtStart);
+    return out;
   }
 
+  // In two halves, so that one shows the growth if retention runs in the other.
   void read_traffic(Duration observe) {
     if (leaders_.empty()) return;
-    admin::Client::Clock::time_point start, end;
-    const Logs before = logs(start);
-    std::this_thread::sleep_for(std::chrono::nanoseconds(observe.ns));
-    forget_deleted_topics();
-    if (leaders_.empty()) return;
-    const Logs after = logs(end);
-    const ByPartition starts = offsets(admin::Client::kAtStart);
-    const std::chrono::duration<double, std::ratio<3600>> hours = end - start;
+    std::vector<Logs> all{logs()};
+    for (int half = 0; half < 2; ++half) {
+      std::this_thread::sleep_for(std::chrono::nanoseconds(observe.ns / 2));
+      forget_deleted_topics();
+      all.push_back(logs());
+    }
+    const std::chrono::duration<double, std::ratio<3600>> hours =
+        all.back().time - all.front().time;
     for (auto& [name, topic] : facts_.topics) {
       if (!ids_.contains(name)) continue;
-      const Traffic traffic = traffic_of(name, topic, before, after, starts);
+      const Traffic traffic = traffic_of(name, topic, all);
       if (std::ssize(traffic.added) != topic.partitions)
         unread("offsets of partitions", "no leader responded", name);
       if (!traffic.added.empty()) set_load(traffic, hours.count(), topic);

@@ -55,8 +55,22 @@ class KafkaConfigs(unittest.TestCase):
                 *variables, ('SSL_KEY_PASSWORD', 'hush'), ('OPTS', '-Dpassword=hush')))
             self.assertEqual(self.imported(CLEAN, servers=[text])['cluster'], wanted['cluster'])
             self.assertNotIn('hush', self.printed)
-        import_test.Import.refused(self, 'several servers', CLEAN,
-                                   servers=['KAFKA_NODE_ID=0\nKAFKA_NODE_ID=7\n'])
+        one_line = ('docker run -e KAFKA_BROKER_ID=-1 --env=KAFKA_NODE_ID=7 -e KAFKA_BROKER_RACK=a '
+                    '-e KAFKA_SSL_KEY_PASSWORD=hush -e KAFKA_MIN_INSYNC_REPLICAS=3 apache/kafka')
+        self.assertEqual(self.imported(CLEAN, servers=[one_line])['cluster'], wanted['cluster'])
+        self.assertNotIn('hush', self.printed)
+
+    def test_variables_of_several_containers_are_refused_unless_they_stand_apart(self):
+        for text in ('KAFKA_NODE_ID=0\nKAFKA_NODE_ID=7\n',
+                     '==> a <==\nKAFKA_NODE_ID=0\nKAFKA_NODE_ID=7\n',
+                     'kafka:\n environment:\n  KAFKA_NODE_ID: 7\n'
+                     'app:\n environment:\n  KAFKA_COMPRESSION_TYPE: gzip\n'):
+            import_test.Import.refused(self, 'several containers', CLEAN, servers=[text])
+        for form in ('==> {0} <==\nKAFKA_NODE_ID={0}\nKAFKA_BROKER_RACK=r{0}\n',
+                     'KAFKA_NODE_ID={0}\nINFO KafkaConfig values:\n\tbroker.rack = r{0}\n'
+                     '\tnode.id = {0}\n (kafka.server.KafkaConfig)\n'):
+            cluster = self.imported(CLEAN, servers=[form.format(0) + form.format(7)])['cluster']
+            self.assertEqual([one['rack'] for one in cluster['per broker']], ['r0', 'r7'])
 
     def test_a_single_line_without_its_isr_gets_a_note(self):
         line = 'Topic: t Partition: 0 Leader: 101 Replicas: 101,102,10'

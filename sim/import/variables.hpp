@@ -1,0 +1,16 @@
+#pragma once
+// The KAFKA_* variables of a container, from an env file, a shell script, `docker run` or a Compose
+// file.
+
+#include <string>
+#include <string_view>
+
+#include "engine/base/result.hpp"
+
+namespace logarium::importer {
+
+// Turns the lines with such variables into configs, as Kafka's images do. A server's log stays as
+// it is, since it shows what is in force. Error: the variables are those of several containers.
+[[nodiscard]] Result<std::string> with_variables_as_configs(std::string_view text);
+
+}  // namespace logarium::importer
