@@ -84,6 +84,14 @@ struct Evidence {
     std::int64_t skipped = 0, undelivered = 0;
   };
   std::vector<HiddenMisses> hidden_misses;
+  // By client and partition, in the order of their ends: the times between a failed batch and its
+  // retry. Only the retry shows that the client has waited.
+  struct Backoff {
+    history::Period period;
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;
+  };
+  using Backoffs = std::map<std::pair<history::ClientId, PartitionRef>, std::vector<Backoff>>;
+  Backoffs backoffs;
   // Records that a count leaves out by its definition, and that are in doubt for a limit on it.
   struct Uncounted {
     std::string_view count;

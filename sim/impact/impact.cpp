@@ -200,6 +200,16 @@ class ImpactFinder {
     explain(phases, writer);
     if (who != transactional.end()) explain(phases, CauseLog::party_of(who->second));
     explain(phases, {PartyKind::kPartition, 0, writer.partition});
+    const auto backoffs = evidence_.backoffs.find({client, writer.partition});
+    if (backoffs == evidence_.backoffs.end()) return phases;
+    for (auto& [from, to, cause] : phases) {
+      const Instant middle = from + (to - from) / 2;
+      const auto next = std::ranges::lower_bound(backoffs->second, middle, {},
+                                                 [](const auto& one) { return one.period.to; });
+      if (cause.why == Why::kUnknown && next != backoffs->second.end() &&
+          next->period.from <= middle)
+        cause = {.why = Why::kRetryBackoff, .error = next->error};
+    }
     return phases;
   }
   // Gives the phases without a cause those of the party.

@@ -133,6 +133,7 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
         "s may have a higher latency than p50 and p99 show",
         run::client_name(lab.run(), of.first.value()), of.second, in_seconds(time, 1))));
   }
+  evidence.backoffs = lab.feed().timestamps().backoffs();
   evidence.doubtful_latencies = lab.feed().doubtful_latencies();
   for (const auto& [id, time] : evidence.doubtful_latencies) {
     const history::Writer& writer = lab.run().history().writers()[id];

@@ -126,6 +126,11 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   process_ended(client.node);
   const auto unreachable = std::bind_front(&WireFeed::cannot_connect, this);
   unsent_.left(client, peer.started, unreachable);
+  for (const auto& [ref, writing] : peer.writing) {
+    if (writing.has_work && !history().partitions().at(ref).deleted &&
+        unreachable(client.node, ref))
+      unsent_.left_waiting(client.node, history().partitions().at(ref).topic);
+  }
   commits_.process_ended(client.node, peer.started, unreachable);
   if (!finished) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
@@ -382,10 +387,9 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
   if (writing != peer.writing.end() && writing->second.interrupted)
     return {.kind = BlockerKind::kReconnectBackoff, .node = connecting(ref).node};
   // A process that has not written yet takes over the wait of its predecessor.
-  protocol::ErrorCode last = (peer.written.contains(ref) ? peer.written.at(ref) : Written{}).error;
-  if (last == protocol::ErrorCode::kNone) last = timestamps_.awaited_retry(client, ref);
-  if (last == protocol::ErrorCode::kNone) return connecting(ref);
-  return {.kind = BlockerKind::kRetryBackoff, .error = last};
+  const Written last = peer.written.contains(ref) ? peer.written.at(ref) : Written{};
+  if (last.error == protocol::ErrorCode::kNone) return connecting(ref);
+  return {.kind = BlockerKind::kRetryBackoff, .error = last.error};
 }
 
 client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const {

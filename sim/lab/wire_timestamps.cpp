@@ -48,23 +48,16 @@ std::uint64_t first_content(const protocol::Batch& batch) {
 
 }  // namespace
 
-bool WireTimestamps::Flow::takes_retry(const Attempt& attempt) {
+auto WireTimestamps::Flow::take_retried(const Attempt& attempt) -> std::optional<Refused> {
   while (!refused.empty() && attempt.sent - refused.front().at > kLongestRetry) refused.pop_front();
   const auto found = std::ranges::find_if(refused, [&batch = attempt.batch](const Refused& one) {
     return one.attempt->batch.base_timestamp == batch.base_timestamp &&
            first_content(one.attempt->batch) == first_content(batch);
   });
-  if (found == refused.end()) return false;
+  if (found == refused.end()) return std::nullopt;
+  const Refused out = *found;
   refused.erase(found);
-  return true;
-}
-
-protocol::ErrorCode WireTimestamps::awaited_retry(NodeIndex client, PartitionRef ref) const {
-  const auto flow = flows_.find({client, ref});
-  if (flow == flows_.end() || flow->second.refused.empty()) return protocol::ErrorCode::kNone;
-  const auto& [attempt, at] = flow->second.refused.back();
-  return run_.world().now() - at > kLongestRetry ? protocol::ErrorCode::kNone
-                                                 : static_cast<protocol::ErrorCode>(attempt->error);
+  return out;
 }
 
 void WireTimestamps::Flow::hinder(Instant since, Instant now) {
@@ -289,7 +282,6 @@ bool WireTimestamps::was_free(const Attempt& attempt, Instant made, Instant unti
 // linger.ms, an old timestamp or a stuck client, and the wire does not show which.
 history::Period WireTimestamps::held(const Attempt& attempt, Flow& flow, Instant made) const {
   made = std::max(made, flow.held_until);
-  if (flow.takes_retry(attempt)) return {made, made};
   history::Period free{std::max(made, flow.ended), attempt.sent};
   const NodeIndex client = attempt.client->node;
   // An outage that was over when the client connected for this record leaves no backoff.
@@ -365,7 +357,17 @@ void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transac
     if (time > history::kStall) wait.doubt = time;
   }
   look_for_queue(attempt, flow, wait);
-  wait.held = held(attempt, flow, wait.since);
+  if (const auto earlier = flow.take_retried(attempt)) {
+    const Wait& first = waits_[earlier->attempt->number];
+    wait.since = std::min(wait.since, first.since);
+    wait.held = {first.held.to, first.held.to};
+    if (attempt.sent - earlier->at > kLate) {
+      backoffs_[{attempt.client->node.value(), attempt.partition}].push_back(
+          {{earlier->at, attempt.sent}, static_cast<protocol::ErrorCode>(earlier->attempt->error)});
+    }
+  } else {
+    wait.held = held(attempt, flow, wait.since);
+  }
   ++flow.unanswered;
   flow.active = attempt.sent;
   waits_.push_back(wait);

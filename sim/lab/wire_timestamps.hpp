@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "engine/protocol/api_key.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
@@ -85,8 +86,7 @@ class WireTimestamps {
                                                              Instant since) const;
   // Since when a client that shows only now what it wants may have tried, if that is long ago.
   [[nodiscard]] std::optional<history::Period> late_start(NodeIndex client) const;
-  // The error of the latest batch that the client has not retried yet, if it still may.
-  [[nodiscard]] protocol::ErrorCode awaited_retry(NodeIndex client, PartitionRef ref) const;
+  [[nodiscard]] const run::Evidence::Backoffs& backoffs() const { return backoffs_; }
   // By client and topic: for how long records that were stamped late may have queued behind a
   // retry.
   [[nodiscard]] const auto& queued() const { return queued_; }
@@ -114,8 +114,8 @@ class WireTimestamps {
     };
     std::deque<Refused> refused = {};
 
-    // Whether it begins with the same record as one of those, which is then forgotten.
-    [[nodiscard]] bool takes_retry(const Attempt& attempt);
+    // Removes the one that begins with the same record.
+    [[nodiscard]] std::optional<Refused> take_retried(const Attempt& attempt);
     void hinder(Instant since, Instant now);
     [[nodiscard]] bool still_hindered() const { return hindered && ended <= hindered->to; }
   };
@@ -180,6 +180,7 @@ class WireTimestamps {
   std::set<std::string> passing_on_;
   std::map<NodeIndex, std::map<std::uint64_t, Failure>> failures_;  // by place and content
   std::map<std::pair<NodeIndex, std::string>, Duration> queued_;
+  run::Evidence::Backoffs backoffs_;
 };
 
 }  // namespace logarium::lab

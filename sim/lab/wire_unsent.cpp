@@ -144,15 +144,20 @@ std::vector<std::string> UnsentWrites::unwritten_topics(NodeIndex client, Instan
   return out;
 }
 
+// Of a client that closes its last connection now. A successor's records are from a later time.
+Instant UnsentWrites::alive_until(NodeIndex client) const {
+  return std::max(visits_.at(client).since + kAtOnce, Instant{run_.world().now().ns - kAtOnce.ns});
+}
+
 // A process that names no topic may have had records for any that its client.id writes to. One that
 // ends at once may also go on without a connection, as librdkafka does while its leader is down.
 void UnsentWrites::left(const Client& client, Instant started,
                         const CannotConnect& cannot_connect) {
   const Instant now = run_.world().now();
   if (!only_produces(client)) return;
-  const Instant looked_up = visits_.at(client.node).since + kAtOnce;
-  const Instant alive = std::max(looked_up, Instant{now.ns - kAtOnce.ns});
-  const bool lasted = now - started > kLate, waited = lasted || now > looked_up;
+  const Instant alive = alive_until(client.node);
+  const bool lasted = now - started > kLate;
+  const bool waited = lasted || now - visits_.at(client.node).since > kAtOnce;
   const auto is_unreachable = [&](PartitionRef ref) {
     return !run_.history().partitions().at(ref).deleted && cannot_connect(client.node, ref);
   };
@@ -271,13 +276,13 @@ void UnsentWrites::add_given_up_to(
       if (!evidence.covers(topic) || is_counted(topic)) continue;
       evidence.uncounted.push_back({"failed", topic, "", clients, std::nullopt});
       evidence.remarks.push_back(printable(fmt::format(
-          "{}{} {}; if it is a producer of {}, it has given up records that no count includes",
+          "{}{} {}; if it is a producer of {}, it may have given up records that no count includes",
           run::client_name(run_, clients.front()),
           clients.size() == 1 ? "" : fmt::format(", like {} more clients,", clients.size() - 1),
           what, topic)));
     }
   };
-  add(idle, "ended without a write while it could not reach a leader");
+  add(idle, "closed while it could not reach a leader, and had written nothing in that time");
   add(unseen, "starts again and again, and may have run while all brokers were down");
 }
 

@@ -30,6 +30,10 @@ class UnsentWrites {
   void connected(NodeIndex client) { visits_[client] = {run_.world().now()}; }
   // It has closed its last connection. Its process has run since `started`.
   void left(const Client& client, Instant started, const CannotConnect& cannot_connect);
+  // The same, while it was waiting to write to the topic.
+  void left_waiting(NodeIndex client, const std::string& topic) {
+    interests_[client][topic].idle.push_back({alive_until(client), true});
+  }
   // A process of the client may have started and ended while all brokers were down.
   void ran_unseen(NodeIndex client, const std::string& topic) {
     interests_[client][topic].in_blackout = true;
@@ -81,6 +85,7 @@ class UnsentWrites {
     bool in_blackout = false;
   };
 
+  [[nodiscard]] Instant alive_until(NodeIndex client) const;
   // The longest time for one partition that is in no wait of the history.
   [[nodiscard]] Duration doubt_of(const std::string& topic, const Interest& interest) const;
 

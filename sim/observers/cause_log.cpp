@@ -461,13 +461,9 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
       if (scene.world.application(client) != nullptr || partition.deleted) continue;
       const Cause cause = blame.of_write(writer, ref);
       const std::vector<Phase>* known = seen_.find(party);
-      // After a success, an error is that of a batch which later ones have overtaken.
-      const auto holds = [&waiter](const Cause& one) {
-        return keeps_from_sending(one) || (one.why == Why::kRefused && !waiter.failing());
-      };
-      if (holds(cause)) {
+      if (keeps_from_sending(cause)) {
         add(party, cause, now);
-      } else if (known != nullptr && holds(known->back().cause)) {
+      } else if (known != nullptr && keeps_from_sending(known->back().cause)) {
         add(party, {}, now);
       }
     }

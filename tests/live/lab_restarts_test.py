@@ -116,9 +116,24 @@ def test_a_short_job_gives_its_record_up(case):
             same(job(lab, patience_s=PATIENCE_S), False)
         verdict = on_failed(lab)
         same(verdict['verdict'], 'inconclusive')
-        says(verdict['report'], 'it has given up records')
+        says(verdict['report'], 'it may have given up records')
         # This limit would find the missing record.
         same(on_failed(lab, **{'at least': {'acked': 1}})['verdict'], 'pass')
+
+
+@with_each((5, 'inconclusive'), (1, 'pass'))
+def test_a_steady_producer_closes_during_an_outage(case):
+    with Lab() as lab:
+        shop = lab.client()
+        shop.ask(next(broker for broker in lab.ports if broker != lab.leader()), 'ApiVersions', 0)
+        for number in range(case[0]):
+            time.sleep(0.1)
+            shop.produce(labs.records(1, number))
+        lab.fault(OUTAGES['crash'])
+        time.sleep(1.5)
+        shop.close()
+        time.sleep(0.1)
+        same(on_failed(lab)['verdict'], case[1])
 
 
 def test_a_tool_and_a_patient_job_leave_no_doubt_about_failed_records():

@@ -88,10 +88,12 @@ def test_linger_is_in_doubt(order_has_its_timestamp):
         same(lab.judge(expect={'at most': {WRITES: AGE_S - 1}})['verdict'], 'inconclusive')
 
 
-def test_backoff_of_a_retry_that_was_overtaken_is_a_wait():
+@with_each(0, 3600)
+def test_backoff_of_a_retry_that_was_overtaken_is_a_wait(age_s):
     with Lab() as lab:
         hand = lab.client()
-        first, second = hand.batch(labs.records(1)), hand.batch(labs.records(1, 1))
+        stamp = int((time.time() - age_s) * 1000)
+        first, second = (labs.wire.batch(labs.records(1, n), time_ms=stamp) for n in (0, 1))
         lab.fault(labs.refusing('NOT_ENOUGH_REPLICAS', count=1))
         hand.produce(first, gets=labs.NOT_ENOUGH_REPLICAS)
         hand.produce(second)
@@ -100,7 +102,7 @@ def test_backoff_of_a_retry_that_was_overtaken_is_a_wait():
         verdict = lab.judge()
         report = verdict['report']
         check(verdict['counts']['seconds without acks'] >= 2 and 'as with linger' not in report, report)
-        says(report, 'requests fail with NOT_ENOUGH_REPLICAS')
+        says(report, 'backs off after NOT_ENOUGH_REPLICAS')
 
 
 @with_each(False, True)
