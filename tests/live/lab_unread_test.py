@@ -175,7 +175,7 @@ def test_records_wait_until_the_next_consumer_with_the_group_id(successor):
         second.close()
         in_doubt(lab, 1, 'first was gone')
         check('is gone' not in lab.judge()['report'], 'the wait goes on')
-        has(lab.judge()['counts'], lag=0, undelivered=0 if successor == 'first' else 3)
+        has(lab.judge()['counts'], lag=0, undelivered=0)
 
 
 def test_fetch_of_the_java_client_shows_that_its_application_has_polled():

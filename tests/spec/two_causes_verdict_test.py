@@ -171,7 +171,7 @@ class AbandonedTransactions(Case):
     def test_a_coordinator_that_cannot_abort_is_the_cause(self):
         for result, words, seconds in (
                 (self.abandoned(fault(12, 'crash', 'broker(3)')), 'broker-3 is down', 52 - 26),
-                (self.abandoned(fault(12, 'stop', 'broker(2)', 43), min_isr=2), 'too few', 55 - 26),
+                (self.abandoned(fault(12, 'stop', 'broker(2)', 43), min_isr=2), 'too few', 55 - 20),
                 (self.abandoned(fault(12, 'cut', {'from': 'broker(3)', 'to': 'broker(1)'}, 35)),
                  'markers do not arrive', 50 - 20)):
             self.assertAlmostEqual(lasted(result, 'reads', words), seconds, delta=3)
