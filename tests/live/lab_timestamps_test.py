@@ -101,7 +101,8 @@ def test_backoff_of_a_retry_that_was_overtaken_is_a_wait(age_s):
         hand.produce(first)
         verdict = lab.judge()
         report = verdict['report']
-        check(verdict['counts']['seconds without acks'] >= 2 and 'as with linger' not in report, report)
+        check(verdict['counts']['seconds without acks'] >= 2, report)
+        check('as with linger' not in report, report)
         says(report, 'backs off after NOT_ENOUGH_REPLICAS')
 
 
