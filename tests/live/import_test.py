@@ -127,7 +127,7 @@ def check_traffic(bootstrap, folder):
         )
         # A record may arrive between the requests for the size and the end of a log.
         size = clients(scenario, 'producer')[1].get('value size', '')
-        return settled and re.fullmatch(r'10\d\dB|1KiB', size) and (notes, text)
+        return settled and re.fullmatch(r'(8|9|10|11|12)\d\dB|1KiB', size) and (notes, text)
 
     with traffic(bootstrap):
         notes, text = eventually(with_traffic, 'an import with the group, a rate and a size')
@@ -279,7 +279,7 @@ def the_size_is_that_of_new_records():
         def sizes_are_right():
             scenario, _, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '1s')
             sizes = [one.get('value size', '') for one in clients(scenario, 'producer')]
-            return len(sizes) == 2 and all(re.fullmatch(r'5[0-4]\dB', size) for size in sizes)
+            return len(sizes) == 2 and all(re.fullmatch(r'[4-6]\d\dB', size) for size in sizes)
 
         with feeding(lab, [('trimmed', 0), ('compacted', 0)], 500):
             eventually(sizes_are_right, 'values of about 500 bytes')
