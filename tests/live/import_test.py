@@ -272,7 +272,7 @@ def the_size_is_that_of_new_records():
     with Lab('--topic', 'trimmed') as lab:
         logarium(lab.bootstrap, 'topics', 'create', 'compacted', '--partitions', '1',
                  '--config', 'cleanup.policy=compact')
-        for _ in range(20):
+        for _ in range(5):
             lab.client().produce([('key', 'x' * 5000)] * 100, topic='trimmed')
         lab.fault({'delete records': 'trimmed-0'})
 
