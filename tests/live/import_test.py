@@ -69,27 +69,33 @@ def client(bootstrap, *arguments):
 
 
 @contextlib.contextmanager
+def repeating(step):
+    stop = threading.Event()
+
+    def repeat():
+        while not stop.wait(0.02):
+            step()
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        stop.set()
+        thread.join()
+
+
+@contextlib.contextmanager
 def traffic(bootstrap):
     """Records of 1000 bytes in orders, and two members of billing that read them."""
-    stop = threading.Event()
     member = ('consume', 'orders', '--group', 'billing')
     with (
         client(bootstrap, 'produce', 'orders') as producer,
         client(bootstrap, *member),
         client(bootstrap, *member),
+        repeating(lambda: producer.stdin.write(b'x' * 1000 + b'\n')),
     ):
-
-        def feed():
-            while not stop.wait(0.02):
-                producer.stdin.write(b'x' * 1000 + b'\n')
-
-        thread = threading.Thread(target=feed)
-        thread.start()
-        try:
-            yield
-        finally:
-            stop.set()
-            thread.join()
+        yield
 
 
 def check_layout(bootstrap, folder):
@@ -117,7 +123,7 @@ def check_layout(bootstrap, folder):
 def check_traffic(bootstrap, folder):
     def with_traffic():
         scenario, notes, text = imported(
-            '--bootstrap-server', bootstrap, '--observe', '500ms', '--max-rate', '1/h'
+            '--bootstrap-server', bootstrap, '--observe', '2s', '--max-rate', '1/h'
         )
         members = [
             (one['group'], one['topics'], one.get('count')) for one in clients(scenario, 'consumer')
@@ -127,7 +133,7 @@ def check_traffic(bootstrap, folder):
         )
         # A record may arrive between the requests for the size and the end of a log.
         size = clients(scenario, 'producer')[1].get('value size', '')
-        return settled and re.fullmatch(r'(8|9|10|11|12)\d\dB|1KiB', size) and (notes, text)
+        return settled and re.fullmatch(r'10\d\dB|1KiB', size) and (notes, text)
 
     with traffic(bootstrap):
         notes, text = eventually(with_traffic, 'an import with the group, a rate and a size')
@@ -249,23 +255,14 @@ def a_hot_partition_keeps_its_share():
     check('partition weights' not in even and 'average, in: hot ' in notes, notes)
 
 
-@contextlib.contextmanager
 def feeding(lab, partitions, size):
-    stop = threading.Event()
+    writer = lab.client()
 
-    def feed():
-        writer = lab.client()
-        while not stop.wait(0.02):
-            for topic, index in partitions:
-                writer.produce([('key', 'x' * size)] * 20, topic=topic, index=index)
+    def write():
+        for topic, index in partitions:
+            writer.produce([('key', 'x' * size)] * 20, topic=topic, index=index)
 
-    thread = threading.Thread(target=feed)
-    thread.start()
-    try:
-        yield
-    finally:
-        stop.set()
-        thread.join()
+    return repeating(write)
 
 
 def the_size_is_that_of_new_records():
@@ -277,9 +274,9 @@ def the_size_is_that_of_new_records():
         lab.fault({'delete records': 'trimmed-0'})
 
         def sizes_are_right():
-            scenario, _, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '1s')
+            scenario, _, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '2s')
             sizes = [one.get('value size', '') for one in clients(scenario, 'producer')]
-            return len(sizes) == 2 and all(re.fullmatch(r'[4-6]\d\dB', size) for size in sizes)
+            return len(sizes) == 2 and all(re.fullmatch(r'5[0-4]\dB', size) for size in sizes)
 
         with feeding(lab, [('trimmed', 0), ('compacted', 0)], 500):
             eventually(sizes_are_right, 'values of about 500 bytes')
