@@ -285,15 +285,19 @@ std::optional<Offset> start_of_successor(const History& history, const Partition
                                          ReaderId id) {
   const Reader& reader = history.readers()[id];
   const Reading& own = partition.readings.at(id);
-  if (own.wanted || reader.group.empty() || !reader.reads_for_group(partition.topic))
+  if ((own.wanted && reader.joins) || reader.group.empty() ||
+      !reader.reads_for_group(partition.topic))
     return std::nullopt;
   std::optional<Offset> out;
   for (const auto& [other_id, theirs] : partition.readings) {
     const Reader& other = history.readers()[other_id];
-    const bool follows = !own.positioned || theirs.wanted ||
-                         std::pair(theirs.reached, other_id) > std::pair(own.reached, id);
-    if (follows && theirs.positioned && theirs.start && other.group == reader.group &&
-        other.reads_for_group(partition.topic))
+    // One that still runs has handed the partition over if the other has committed beyond it.
+    const bool follows = own.wanted
+                             ? own.committed && theirs.last_commit > own.reached
+                             : !own.positioned || theirs.wanted ||
+                                   std::pair(theirs.reached, other_id) > std::pair(own.reached, id);
+    if (follows && other_id != id && theirs.positioned && theirs.start &&
+        other.group == reader.group && other.reads_for_group(partition.topic))
       out = std::min(out.value_or(*theirs.start), *theirs.start);
   }
   return out;

@@ -134,6 +134,18 @@ std::optional<history::Period> WireTimestamps::recent_outage(NodeIndex client, P
   return out;
 }
 
+Instant WireTimestamps::outage_began(NodeIndex client) const {
+  const Instant now = run_.world().now();
+  Instant began = now;
+  const auto include = [&](const std::optional<history::Period>& period) {
+    if (period && now - period->to <= history::kStall) began = std::min(began, period->from);
+  };
+  include(server_down_);
+  if (cut_off_.contains(client)) include(cut_off_.at(client));
+  for (const auto& [ref, period] : leaderless_) include(period);
+  return began;
+}
+
 std::optional<history::Period> WireTimestamps::late_start(NodeIndex client) const {
   const Instant now = run_.world().now(), since = started(client);
   Instant from = now;

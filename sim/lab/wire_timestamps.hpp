@@ -84,6 +84,8 @@ class WireTimestamps {
   // What has just kept the client from the partition's leader, if that lasted beyond `since`.
   [[nodiscard]] std::optional<history::Period> recent_outage(NodeIndex client, PartitionRef ref,
                                                              Instant since) const;
+  // Since when servers have been down or out of the client's reach; now, if they are not.
+  [[nodiscard]] Instant outage_began(NodeIndex client) const;
   // Since when a client that shows only now what it wants may have tried, if that is long ago.
   [[nodiscard]] std::optional<history::Period> late_start(NodeIndex client) const;
   [[nodiscard]] const run::Evidence::Backoffs& backoffs() const { return backoffs_; }

@@ -119,9 +119,11 @@ void UnsentWrites::sent(const Attempt& attempt) {
   if (const auto early = without_topic_.extract(attempt.client->node))
     interest.idle.insert_range(interest.idle.begin(), early.mapped());
   const Instant made = timestamps_.waits_since(attempt);
-  while (!interest.idle.empty() && made <= interest.idle.back().alive &&
-         !timestamps_.passing_on().contains(attempt.client->id))
-    interest.idle.pop_back();
+  if (!timestamps_.passing_on().contains(attempt.client->id)) {
+    while (!interest.idle.empty() && interest.idle.back().waited.from <= made &&
+           made <= interest.idle.back().waited.to)
+      interest.idle.pop_back();
+  }
   interest.wrote = partition.wrote = now;
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
@@ -144,9 +146,12 @@ std::vector<std::string> UnsentWrites::unwritten_topics(NodeIndex client, Instan
   return out;
 }
 
-// Of a client that closes its last connection now. A successor's records are from a later time.
-Instant UnsentWrites::alive_until(NodeIndex client) const {
-  return std::max(visits_.at(client).since + kAtOnce, Instant{run_.world().now().ns - kAtOnce.ns});
+// When a client that closes its last connection now may have got the records that it still holds.
+// It would have sent those from before the outage, and a successor's are from a later time.
+Period UnsentWrites::waiting_time(NodeIndex client) const {
+  return {
+      Instant{timestamps_.outage_began(client).ns - kLate.ns},
+      std::max(visits_.at(client).since + kAtOnce, Instant{run_.world().now().ns - kAtOnce.ns})};
 }
 
 // A process that names no topic may have had records for any that its client.id writes to. One that
@@ -155,7 +160,7 @@ void UnsentWrites::left(const Client& client, Instant started,
                         const CannotConnect& cannot_connect) {
   const Instant now = run_.world().now();
   if (!only_produces(client)) return;
-  const Instant alive = alive_until(client.node);
+  const Period time = waiting_time(client.node);
   const bool lasted = now - started > kLate;
   const bool waited = lasted || now - visits_.at(client.node).since > kAtOnce;
   const auto is_unreachable = [&](PartitionRef ref) {
@@ -171,11 +176,11 @@ void UnsentWrites::left(const Client& client, Instant started,
   for (auto& [topic, interest] : own) {
     if (interest.wrote < started && (named ? interest.asked >= started : waited) &&
         std::ranges::any_of(run_.history().partitions_of(topic), is_unreachable))
-      interest.idle.push_back({alive, named && (lasted || has_producer_id)});
+      interest.idle.push_back({time, named && (lasted || has_producer_id)});
   }
   if (own.empty() && waited && run_.driver().faults_applied() > 0 &&
       std::ranges::any_of(std::views::keys(run_.history().partitions()), is_unreachable))
-    without_topic_[client.node].push_back({alive});
+    without_topic_[client.node].push_back({time});
 }
 
 // Once a process has written to a partition, WireFeed follows whether it reaches the leader.

@@ -32,7 +32,7 @@ class UnsentWrites {
   void left(const Client& client, Instant started, const CannotConnect& cannot_connect);
   // The same, while it was waiting to write to the topic.
   void left_waiting(NodeIndex client, const std::string& topic) {
-    interests_[client][topic].idle.push_back({alive_until(client), true});
+    interests_[client][topic].idle.push_back({waiting_time(client), true});
   }
   // A process of the client may have started and ended while all brokers were down.
   void ran_unseen(NodeIndex client, const std::string& topic) {
@@ -63,7 +63,7 @@ class UnsentWrites {
   };
   // A process that has ended without a write while it could not reach a leader.
   struct IdleProcess {
-    Instant alive;  // a record from before then shows that it only closed its connections
+    history::Period waited;  // a record from that time shows that it only closed its connections
     bool like_producer = false;  // also if its client.id never writes
   };
   // One client's dealings with one topic.
@@ -85,7 +85,7 @@ class UnsentWrites {
     bool in_blackout = false;
   };
 
-  [[nodiscard]] Instant alive_until(NodeIndex client) const;
+  [[nodiscard]] history::Period waiting_time(NodeIndex client) const;
   // The longest time for one partition that is in no wait of the history.
   [[nodiscard]] Duration doubt_of(const std::string& topic, const Interest& interest) const;
 

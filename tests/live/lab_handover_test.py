@@ -424,6 +424,19 @@ def test_successor_names_a_commit_beyond_the_end():
         expect(lab, {'committed beyond the end of the log': 1})
 
 
+@with_each((True, 0), (False, 10))
+def test_a_consumer_that_still_runs_hands_its_partition_over(case):
+    commits, undelivered = case
+    with Lab() as lab:
+        place(lab, range(10))
+        first = lab.client('first')
+        first.fetch(0)
+        first.commit(NO_MEMBER, 10)
+        place(lab, range(10))
+        turn(lab, 'second', STORED, 10, commits=commits)
+        has(lab.judge()['counts'], undelivered=undelivered, skipped=0)
+
+
 def test_commit_of_minus_one_is_no_expiry():
     with Lab() as lab:
         half_read(lab)

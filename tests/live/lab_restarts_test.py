@@ -121,6 +121,22 @@ def test_a_short_job_gives_its_record_up(case):
         same(on_failed(lab, **{'at least': {'acked': 1}})['verdict'], 'pass')
 
 
+def test_an_event_time_from_before_the_outage_is_not_the_record_of_a_short_job():
+    with Lab() as lab:
+        same(job(lab, patience_s=PATIENCE_S), False)
+        event_ms = time.time_ns() // 1_000_000
+        time.sleep(2)
+        lab.fault(OUTAGES['crash'])
+        same(job(lab), True)
+        time.sleep(0.1)
+        lab.heal()
+        lab.leader()
+        shop = confluent_kafka.Producer(config(lab, 'job'))
+        shop.produce('orders', 'other goods', partition=0, timestamp=event_ms)
+        same(shop.flush(PATIENCE_S), 0)
+        same(on_failed(lab)['verdict'], 'inconclusive')
+
+
 @with_each((5, 'inconclusive'), (1, 'pass'))
 def test_a_steady_producer_closes_during_an_outage(case):
     with Lab() as lab:
