@@ -26,6 +26,9 @@ struct ClientFile {
 // Spring profile are left out. Error: "LINE: ...", for YAML that is not read.
 [[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
 [[nodiscard]] Result<Entries> yaml_entries(std::string text, int first_line);
+// Each leaf with its path, such as "0/services/kafka/environment/2", which begins with the number
+// of its document. One without a value has the placeholder "${}".
+[[nodiscard]] Result<Entries> yaml_leaves(std::string text);
 // Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
 [[nodiscard]] Result<Entries> logged_entries(const LoggedConfigs& logged);
 

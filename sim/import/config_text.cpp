@@ -1,6 +1,10 @@
 #include "sim/import/config_text.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -100,7 +104,43 @@ std::vector<Entries> joined_files(std::string_view text) {
   return out;
 }
 
+// Whether the line continues the list of addresses in `entry`.
+bool continues_addresses(std::string_view entry, std::string_view line) {
+  constexpr std::string_view kDigits = "0123456789";
+  const std::string_view name = without_blanks(entry.substr(0, entry.find('=')));
+  const auto names_addresses = [name](std::string_view end) { return name.ends_with(end); };
+  if (!entry.contains('=') || entry.starts_with('#') || entry.ends_with('\\') || line.empty() ||
+      line.contains('=') || line.contains(": ") || line.starts_with('#') ||
+      std::ranges::none_of(std::array{"servers", "listeners", "voters", "connect", "broker.list"},
+                           names_addresses))
+    return false;
+  const std::string head(line.substr(0, line.find(':')));
+  if (head.starts_with("spring.") || scenario::is_of_servers(head) || is_client_config(head))
+    return false;
+  const bool has_port = kDigits.contains(line.back()) || line.ends_with(',') || line.contains('/');
+  const bool is_whole =
+      entry.substr(0, entry.find_last_not_of(kDigits) + 1).ends_with(':') && !entry.ends_with(':');
+  return (line.contains(':') && has_port && !is_whole) || line.starts_with(',') ||
+         line.substr(0, line.find(',')).find_first_not_of(kDigits) == kNowhere;
+}
+
 }  // namespace
+
+std::string with_whole_addresses(std::string_view text, Notes& notes) {
+  std::vector<std::string> lines;
+  std::size_t last = 0;  // the lines after it have joined it
+  for (const std::string_view line : lines_with_empty_ones(text)) {
+    if (lines.empty() || !continues_addresses(without_blanks(lines[last]), without_blanks(line))) {
+      last = lines.size();
+      lines.emplace_back(line);
+      continue;
+    }
+    lines[last].erase(lines[last].find_last_not_of(" \t\r") + 1).append(without_blanks(line));
+    lines.emplace_back();
+    notes.add(Notes::Kind::kAssumed, "a list of addresses goes on in the next line");
+  }
+  return fmt::format("{}\n", fmt::join(lines, "\n"));
+}
 
 LoggedConfigs logged_configs(std::string_view text, Notes& notes) {
   const TextLines lines = lines_with_empty_ones(text);

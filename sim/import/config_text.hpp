@@ -24,6 +24,10 @@ struct LoggedConfigs {
 };
 [[nodiscard]] LoggedConfigs logged_configs(std::string_view text, Notes& notes);
 
+// Joins the lines of a list of addresses that was wrapped without a backslash. A host would
+// otherwise be read as the name of a config.
+[[nodiscard]] std::string with_whole_addresses(std::string_view text, Notes& notes);
+
 // The configs of each server that the text describes.
 [[nodiscard]] std::vector<Entries> server_entries(std::string_view text, Notes& notes);
 

@@ -90,6 +90,7 @@ struct Facts {
   // A dynamic quorum (KIP-853) has no list of voters in its files.
   std::set<BrokerId> controllers_with_file;
   std::size_t controller_addresses = 0;  // in controller.quorum.bootstrap.servers
+  bool combined = false;                 // a file has both roles
   bool zookeeper = false;
   std::size_t zookeeper_addresses = 0;                     // in zookeeper.connect; 0: not known
   std::optional<bool> elr;                                 // if a source states it

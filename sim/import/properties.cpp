@@ -120,8 +120,13 @@ Result<> add_server(Properties given, const std::string& file, Facts& facts) {
   if (!id && !id_text.empty() && id_text != "-1" && !is_placeholder(id_text))
     return Error{fmt::format("{}: {}.id is not a number", file, by_node ? "node" : "broker")};
   take_zookeeper(given, facts);
+  for (const char* name : {"process.roles", "controller.quorum.voters"}) {
+    if (given.contains(name) && is_placeholder(given.at(name)))
+      facts.notes.add(Notes::Kind::kLeftOut, kUnresolved, name);
+  }
   const std::string roles = lower_case(take_value(given, "process.roles"));
   const bool controller = roles.find("controller") != std::string::npos;
+  if (controller && roles.contains("broker")) facts.combined = true;
   const std::set<BrokerId> voters = voters_in(take_value(given, "controller.quorum.voters"));
   if (!voters.empty()) facts.voters = voters;
   if (controller && id) facts.controllers_with_file.insert(*id);
@@ -285,9 +290,10 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   std::string plain = without_markup(text, file, facts.notes);
   const Result<bool> listed = read_kafka_configs(plain, file, facts);
   if (!listed) return listed.error();
-  const Result<std::string> configs = with_variables_as_configs(plain);
+  const Result<std::string> configs = with_variables_as_configs(plain, facts.notes);
   if (!configs) return Error{file + ": " + configs.error().message};
-  const std::vector<Entries> servers = server_entries(configs.value(), facts.notes);
+  const std::vector<Entries> servers =
+      server_entries(with_whole_addresses(configs.value(), facts.notes), facts.notes);
   const auto of_servers = [](const live::PropertyLine& entry) {
     return scenario::is_of_servers(entry.name) &&
            !scenario::has_config(ConfigKind::kProducer, entry.name);
@@ -310,7 +316,8 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
 }
 
 Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
-  const std::string plain = without_markup(text, file, facts.notes);
+  const std::string plain =
+      with_whole_addresses(without_markup(text, file, facts.notes), facts.notes);
   const LoggedConfigs logged = logged_configs(plain, facts.notes);
   bool found = false;
   // A log shows what is in force, so it comes last.

@@ -219,15 +219,21 @@ std::map<std::string, std::string> rack_names(Facts& facts) {
 }  // namespace
 
 void assume_voters(Facts& facts) {
+  constexpr std::size_t kUsualVoters = 3;
   std::set<BrokerId> voters = facts.controllers_with_file;
-  if (!facts.voters.empty() || voters.empty() || facts.controller_addresses == 0) return;
-  const bool combined = facts.brokers.contains(*voters.begin());
+  const std::size_t listed = facts.controller_addresses;
+  if (!facts.voters.empty() || (listed == 0 && !facts.combined)) return;
   for (const auto& [id, broker] : facts.brokers) {
-    if (combined && !broker.config && voters.size() < facts.controller_addresses) voters.insert(id);
+    if (facts.combined && !broker.config && voters.size() < (listed > 0 ? listed : kUsualVoters))
+      voters.insert(id);
   }
-  if (voters.size() < facts.controller_addresses) return;
-  for (const BrokerId id : voters)
-    facts.notes.add(Notes::Kind::kAssumed, "the voters of the dynamic quorum", std::to_string(id));
+  if (voters.size() < listed) return;
+  for (const BrokerId id : voters) {
+    facts.notes.add(Notes::Kind::kAssumed,
+                    listed > 0 ? "the voters of the dynamic quorum"
+                               : "brokers have both roles and no file lists the voters, which are",
+                    std::to_string(id));
+  }
   facts.voters = std::move(voters);
 }
 

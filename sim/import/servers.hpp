@@ -14,7 +14,8 @@ namespace logarium::importer {
 [[nodiscard]] Properties common_config(const Facts& facts);
 
 // A dynamic quorum has a voter for each bootstrap address: the controllers whose files are given,
-// and with combined roles further brokers. Without effect if that makes too few.
+// and with combined roles further brokers. Without effect if that makes too few. Combined roles
+// without any list have three voters.
 void assume_voters(Facts& facts);
 
 }  // namespace logarium::importer

@@ -1,4 +1,4 @@
-// One YAML document as properties, as Spring Boot flattens it.
+// YAML as properties, as Spring Boot flattens it, or as the paths of its leaves.
 #include <fmt/format.h>
 
 #include <set>
@@ -16,12 +16,20 @@ namespace {
 
 class YamlFlattener {
  public:
+  explicit YamlFlattener(bool as_paths) : as_paths_(as_paths) {}
+
   void add(const std::string& name, const YAML::Node& value, int depth) {
     spend(value, name.size() + value.Scalar().size(), depth);
     if (problem) return;
     if (value.IsMap()) {
       std::set<std::string> keys;
       add_members(name, value, keys, depth);
+    } else if (value.IsSequence() && as_paths_) {
+      std::size_t index = 0;
+      for (const YAML::Node& item : value)
+        add(fmt::format("{}/{}", name, index++), item, depth + 1);
+    } else if (value.IsNull() && as_paths_) {
+      entries.push_back({name, "${}"});
     } else if (value.IsSequence()) {
       entries.push_back({name, "(a list)"});
     } else if (value.IsScalar()) {
@@ -69,14 +77,15 @@ class YamlFlattener {
       spend(map, name.size() + key.size(), depth);
       if (problem) return;
       if (!member.first.IsScalar()) {
-        entries.push_back({name, "(a template)"});  // {{ .Values.acks }}
+        entries.push_back({name, as_paths_ ? "${}" : "(a template)"});  // {{ .Values.acks }}
       } else if (key == "<<" && member.second.IsSequence()) {
         for (const YAML::Node& one : member.second) merged.push_back(one);
       } else if (key == "<<") {
         merged.push_back(member.second);
       } else if (!keys.contains(key)) {
         own.insert(key);
-        add(name.empty() ? key : fmt::format("{}.{}", name, key), member.second, depth + 1);
+        add(name.empty() ? key : fmt::format("{}{}{}", name, as_paths_ ? '/' : '.', key),
+            member.second, depth + 1);
       }
     }
     keys.merge(own);
@@ -88,6 +97,7 @@ class YamlFlattener {
     }
   }
 
+  bool as_paths_;
   std::size_t spent_ = 0;
 };
 
@@ -115,16 +125,19 @@ std::optional<int> line_of_stray_token(const std::string& text) {
   return std::nullopt;
 }
 
-}  // namespace
-
-Result<Entries> yaml_entries(std::string text, int first_line) {
+Result<Entries> flattened(std::string text, int first_line, bool as_paths) {
   // Maven replaces @project.version@ before Spring reads it. YAML reserves that first character.
   for (std::size_t at = 0; (at = text.find(" @", at)) != std::string::npos;) text[++at] = '$';
   try {
     if (const auto line = line_of_stray_token(text))
       return Error{fmt::format("{}: invalid YAML: unexpected character", first_line + *line)};
-    YamlFlattener flattener;
-    for (const YAML::Node& document : YAML::LoadAll(text)) flattener.add("", document, 0);
+    YamlFlattener flattener(as_paths);
+    int number = 0;
+    for (const YAML::Node& document : YAML::LoadAll(text)) {
+      if (!as_paths) flattener.add("", document, 0);
+      if (as_paths && (document.IsMap() || document.IsSequence()))
+        flattener.add(std::to_string(number++), document, 0);
+    }
     if (const auto& problem = flattener.problem)
       return Error{
           fmt::format("{}: invalid YAML: {}", first_line + problem->first, problem->second)};
@@ -136,9 +149,26 @@ Result<Entries> yaml_entries(std::string text, int first_line) {
   }
 }
 
+}  // namespace
 }  // namespace logarium::importer
 #else
-auto logarium::importer::yaml_entries(std::string, int first_line) -> Result<Entries> {
+namespace logarium::importer {
+namespace {
+
+Result<Entries> flattened(std::string, int first_line, bool) {
   return Error{fmt::format("{}: reading YAML needs a build with libyaml-cpp-dev", first_line)};
 }
+
+}  // namespace
+}  // namespace logarium::importer
 #endif
+
+namespace logarium::importer {
+
+Result<Entries> yaml_entries(std::string text, int first_line) {
+  return flattened(std::move(text), first_line, false);
+}
+
+Result<Entries> yaml_leaves(std::string text) { return flattened(std::move(text), 1, true); }
+
+}  // namespace logarium::importer

@@ -1,0 +1,109 @@
+#!/usr/bin/env python3
+"""`scenario import` reads the KAFKA_* variables of containers, and lists of addresses that go on in
+the next line. Finds the program in $LOGARIUM."""
+
+import unittest
+
+import import_test
+from import_test import CLEAN
+
+VOTERS = '0@a.hush.org:9093,7@b.hush.org:9093,101@c.hush.org:9093'
+ROLES = 'node.id=7\nprocess.roles=broker,controller\n'
+FILE = f'{ROLES}broker.rack=a\nmin.insync.replicas=3\ncontroller.quorum.voters={VOTERS}\n'
+COMPOSE = """x-zone: &zone a
+x-common: &common
+  KAFKA_MIN_INSYNC_REPLICAS: 3
+  KAFKA_SSL_KEY_PASSWORD: "hush's"
+services:
+  zoo:
+    extra_hosts:
+      - db.hush.org:10.1.2.3
+  kafka:
+    environment:
+      <<: *common
+      KAFKA_NODE_ID: 7
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_BROKER_RACK: {rack}
+      KAFKA_CONTROLLER_QUORUM_VOTERS: {voters}
+"""
+MANIFEST = f"""kind: ConfigMap
+data:
+  KAFKA_NODE_ID: "7"
+  server.properties: |
+    broker.rack=a
+---
+kind: StatefulSet
+spec:
+  containers:
+    - name: kafka
+      env:
+        - name: KAFKA_MIN_INSYNC_REPLICAS
+          value: "3"
+        - name: KAFKA_PROCESS_ROLES
+          value: broker,controller
+        - name: KAFKA_CONTROLLER_QUORUM_VOTERS
+          value: {VOTERS}
+        - name: KAFKA_LOG_RETENTION_MS
+          valueFrom:
+            secretKeyRef: {{name: hush, key: hush}}
+"""
+ENV = """ZONE=a
+export ISR=3
+KAFKA_NODE_ID=7
+KAFKA_PROCESS_ROLES=broker,controller
+KAFKA_BROKER_RACK=$ZONE
+KAFKA_MIN_INSYNC_REPLICAS=${ISR:-1}
+KAFKA_CONTROLLER_QUORUM_VOTERS=""" + VOTERS
+
+
+class Containers(unittest.TestCase):
+    setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
+    arguments, imported = import_test.Import.arguments, import_test.Import.imported
+
+    def cluster(self, text):
+        cluster = self.imported(CLEAN, servers=[text])['cluster']
+        self.assertNotIn('hush', self.printed)
+        return cluster
+
+    def test_each_form_gives_the_same_as_the_file(self):
+        wanted = self.cluster(FILE)
+        self.assertEqual((wanted['roles'], wanted['controller ids']), ('combined', [0, 7, 101]))
+        broken = VOTERS.replace(',', ',\n        ')
+        forms = [COMPOSE.format(rack=rack, voters=voters) for rack, voters in (
+            ('*zone', f'>-\n        {VOTERS}'), ('&own a', f'"{broken}"'),
+            ('${ZONE:-a}', f'|\n        {broken}'))]
+        cut = FILE.index('hush.org:9093,101')
+        for text in *forms, MANIFEST, ENV, FILE.replace(VOTERS, broken), (
+                FILE[:cut] + '\n' + FILE[cut:]):
+            self.assertEqual(self.cluster(text), wanted, text)
+
+    def test_values_that_the_file_lacks_are_named(self):
+        self.cluster(MANIFEST)
+        self.assertIn('no value in the file: log.retention.ms', self.notes)
+        for rack in '$ZONE', '$(ZONE)', '${ZONE}', '*alias_without_anchor':
+            self.assertNotIn('per broker', self.cluster(
+                f'KAFKA_NODE_ID: 7\nKAFKA_BROKER_RACK: {rack}\n'))
+            self.assertIn('left out: broker.rack', self.notes)
+        self.cluster(COMPOSE.format(rack='${ZONE:-a}', voters=VOTERS))
+        self.assertIn("placeholders' defaults: KAFKA_BROKER_RACK", self.notes)
+
+    def test_two_pods_are_refused(self):
+        pod = MANIFEST[MANIFEST.index('---'):]
+        import_test.Import.refused(self, 'several containers', CLEAN, servers=[pod + pod])
+
+    def test_both_roles_without_voters_are_combined(self):
+        for more in '', 'controller.quorum.voters=${VOTERS}\n':
+            self.assertEqual(self.cluster(ROLES + more)['roles'], 'combined')
+            self.assertIn('no file lists the voters', self.notes)
+        self.assertNotIn('roles', self.cluster('node.id=7\nprocess.roles=broker\n'))
+
+    def test_a_line_after_a_list_of_addresses(self):
+        servers = 'bootstrap.servers=a.hush.org:9092'
+        for text in f'{servers},\n  b.hush.org:9092\nacks=1\n', f'{servers},\nacks:1\n':
+            config = self.imported(CLEAN, clients=[text])['clients'][0]['producer']['config']
+            self.assertEqual(str(config['acks']), '1')
+            self.assertNotIn('hush', self.printed)
+
+
+if __name__ == '__main__':
+    unittest.main()
