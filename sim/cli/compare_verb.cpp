@@ -173,6 +173,12 @@ ExitCode compare(const CompareVerb& verb) {
   if (variants.empty()) return ExitCode::kBadInput;
   const auto seeds = seeds_of(verb, variants);
   if (!seeds) return ExitCode::kBadInput;
+  for (const explore::Variant& variant : variants) {
+    constexpr std::uint64_t kSeedsTried = 100;
+    for (std::uint64_t i = 0; i < std::min(seeds->size(), kSeedsTried); ++i) {
+      if (note_redrawn("compare", variant.path, variant.model, seeds->first + i)) break;
+    }
+  }
   Progress progress(seeds->size() * variants.size(), "runs");
   Progress::SoFar so_far;
   explore::CompareOptions options;

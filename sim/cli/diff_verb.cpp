@@ -186,6 +186,7 @@ explore::DiffRun run_of(const DiffSide& side) {
     if (!client.group.empty()) out.groups[group_ref(client.group)] = client.group;
   }
   if (out.why_not.empty()) {
+    note_redrawn("diff", shell_word(side.path), model, out.seed);
     out.plan = std::make_shared<const scenario::Plan>(scenario::resolve(model, out.seed));
   }
   return out;

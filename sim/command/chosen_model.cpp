@@ -8,6 +8,7 @@
 
 #include "sim/command/output.hpp"
 #include "sim/scenario/notices.hpp"
+#include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/settings.hpp"
 
@@ -27,6 +28,15 @@ void print_notices(std::string_view verb, const std::vector<const scenario::Mode
       if (printed.insert(notice).second) complain(fmt::format("{}: note: {}", verb, notice));
     }
   }
+}
+
+bool note_redrawn(std::string_view verb, const std::string& subject, const scenario::Model& model,
+                  std::uint64_t seed) {
+  const std::vector<std::string> notes = scenario::resolve(model, seed).model.partial_settings;
+  if (notes.size() == model.partial_settings.size()) return false;
+  complain(fmt::format("{}: note: {}, seed {}: {}; so it may differ in those configs, too", verb,
+                       subject, seed, notes.back()));
+  return true;
 }
 
 void note_replaced(std::string_view verb, const std::vector<std::string>& given,

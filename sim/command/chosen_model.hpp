@@ -2,6 +2,7 @@
 // Chosen model: a scenario file as the command line wants it run: with configs of its own, and with
 // the protocol's rules on that the file switches off.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,9 @@ struct ModelChoice {
     const ModelChoice& choice, std::vector<std::string>* in_effect = nullptr);
 // For a command whose report has no notes: prints those that the models have before they run.
 void print_notices(std::string_view verb, const std::vector<const scenario::Model*>& models);
+// Says so if configs that exclude each other are drawn again with this seed; false if none are.
+bool note_redrawn(std::string_view verb, const std::string& subject, const scenario::Model& model,
+                  std::uint64_t seed);
 void note_replaced(std::string_view verb, const std::vector<std::string>& given,
                    const std::vector<std::string>& in_effect);
 

@@ -149,12 +149,17 @@ ExitCode exit_code_of(const run::Outcome& outcome) {
 namespace {
 
 run::CheckedRun checked(const RunVerb& verb, const run::Outcome& outcome) {
+  const std::string first = run::reason_of(outcome).text();
+  std::string reasons = first;
+  for (const run::Reason& one : outcome.reasons) {
+    if (one.text() != first) reasons += "; " + one.text();
+  }
   return {outcome.scenario,
           verb.scenario,
           outcome.seed,
           outcome.verdict,
           outcome.as_expected,
-          run::reason_of(outcome).text(),
+          reasons,
           fmt::format("{} run {} --seed {}{}", scenario::program_command(), outcome.scenario_path,
                       outcome.seed, verb.rules_on ? " --rules-on" : ""),
           outcome.expectation_failed};

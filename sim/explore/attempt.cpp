@@ -19,7 +19,7 @@ constexpr std::uint64_t kEventsBetweenLooks = 512;
 // the run ends early, so all of a name are called alike.
 std::map<Uuid, std::string> plain_topic_names(const run::Run& run) {
   std::map<Uuid, std::string> names = run.driver().watch().names();
-  for (auto& [id, name] : names) name.resize(std::min(name.size(), name.find('#')));
+  for (auto& [id, name] : names) name.resize(scenario::without_incarnation(name).size());
   return names;
 }
 

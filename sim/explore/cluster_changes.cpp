@@ -169,10 +169,9 @@ void ChangeTeller::tell(std::vector<ClusterChange>& out) {
 
 std::string ChangeTeller::name(PartitionRef partition) const {
   const auto topic = run_.topics().find(partition.topic);
-  std::string out = topic == run_.topics().end() ? to_string(partition.topic) : topic->second;
+  const std::string out = topic == run_.topics().end() ? to_string(partition.topic) : topic->second;
   // A topic that was deleted and made again has one history.
-  out.resize(std::min(out.find('#'), out.size()));
-  return fmt::format("{}-{}", out, partition.partition.value());
+  return fmt::format("{}-{}", scenario::without_incarnation(out), partition.partition.value());
 }
 
 std::string ChangeTeller::who(std::uint32_t node) const {

@@ -81,6 +81,8 @@ Coverage cover(run::Run& run, const scenario::Model& model) {
   out.runs = 1;
   for (const std::string_view mark : observer.marks) out.marks.emplace(mark, 1);
   out.faults.resize(model.faults.size());
+  for (const scenario::Fault& fault : run.plan().too_rare)
+    out.faults.at(fault.origin) = Coverage::Stage::kNeverFired;
   for (std::size_t i = 0; i < planned.size(); ++i) {
     Coverage::Stage& best = out.faults.at(planned[i].origin);
     best = further(best, stage_of(run, i));

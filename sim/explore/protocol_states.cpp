@@ -28,6 +28,13 @@ struct ClusterNow {
   [[nodiscard]] bool any_node(const Predicate& holds) const {
     return std::any_of(state.nodes().begin(), state.nodes().end(), holds);
   }
+  template <class Predicate>
+  [[nodiscard]] bool any_running(const Predicate& holds) const {
+    for (world::NodeIndex node(0); node.value() < state.nodes().size(); node = node.next()) {
+      if (holds(state.node(node)) && !world.paused(node)) return true;
+    }
+    return false;
+  }
   [[nodiscard]] bool any_broker(note::BrokerState one, note::BrokerState other) const {
     return any_node(
         [&](const auto& node) { return node.broker_state == one || node.broker_state == other; });
@@ -37,23 +44,24 @@ struct ClusterNow {
                        [wanted](const auto& one) { return one.second == wanted; });
   }
   // Null unless the committed leader acts as one.
-  [[nodiscard]] static const checkers::ReplicaState* leader_of(const Partition& partition) {
+  [[nodiscard]] const checkers::ReplicaState* leader_of(const Partition& partition) const {
     const auto* replica = partition.leader ? partition.replica(*partition.leader) : nullptr;
-    return replica != nullptr && replica->leading ? replica : nullptr;
+    return replica != nullptr && replica->leading && !world.paused(replica->node) ? replica
+                                                                                  : nullptr;
   }
 };
 
 bool elects_quorum_leader(const ClusterNow& now) {
   if (now.state.has_zookeeper()) {
-    return !now.any_node([](const auto& node) { return node.up && node.leads_ensemble; }) ||
-           !now.any_node([](const auto& node) { return node.controls(); });
+    return !now.any_running([](const auto& node) { return node.up && node.leads_ensemble; }) ||
+           !now.any_running([](const auto& node) { return node.controls(); });
   }
   return now.any_node([](const auto& node) { return node.votes(); }) &&
-         !now.any_node(
+         !now.any_running(
              [](const auto& node) { return node.quorum_role == note::QuorumRole::kLeader; });
 }
 bool lacks_leader(const ClusterNow& now) {
-  return now.any_partition([](const auto& one) { return ClusterNow::leader_of(one) == nullptr; });
+  return now.any_partition([&now](const auto& one) { return now.leader_of(one) == nullptr; });
 }
 bool is_under_replicated(const ClusterNow& now) {
   return now.any_partition(
@@ -65,13 +73,13 @@ bool is_under_min_isr(const ClusterNow& now) {
 }
 bool changes_isr(const ClusterNow& now) {
   return now.any_partition([&now](const auto& one) {
-    const auto* leader = ClusterNow::leader_of(one);
+    const auto* leader = now.leader_of(one);
     return leader != nullptr && checkers::isr_change_in_flight(now.world, one.ref, leader->node);
   });
 }
 bool reassigns(const ClusterNow& now) {
   return now.any_partition([&now](const auto& one) {
-    const auto* leader = ClusterNow::leader_of(one);
+    const auto* leader = now.leader_of(one);
     const auto* server = leader == nullptr ? nullptr : checkers::server_at(now.world, leader->node);
     const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
     const auto* placed = image == nullptr ? nullptr : image->partition(one.ref);

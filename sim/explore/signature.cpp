@@ -116,6 +116,8 @@ std::string without_particulars(std::string_view text, const run::Outcome& names
   for (const std::string_view piece : pieces_of(text)) {
     out += is_word(piece.front()) ? known.general(piece) : std::string(piece);
   }
+  // The unit of a time depends on its number.
+  for (std::size_t at = 0; (at = out.find("# ms", at)) != std::string::npos;) out.erase(at + 2, 1);
   return with_short_lists(std::move(out));
 }
 

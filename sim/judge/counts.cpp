@@ -29,17 +29,12 @@ using scenario::Count;
 
 std::int64_t signed_count(std::uint64_t n) { return static_cast<std::int64_t>(n); }
 
-// "orders#1" is the first topic that had the name "orders".
-std::string_view without_incarnation(std::string_view topic) {
-  return topic.substr(0, topic.find('#'));
-}
-
 // The waits of one client, or of all, for a partition go on when its topic is re-created.
 class PartitionWaits {
  public:
   void add(const Impact::Wait& wait, std::uint32_t client = 0) {
     each_.add(wait.total);
-    by_name_.add({without_incarnation(wait.topic), wait.partition, client}, wait);
+    by_name_.add({scenario::without_incarnation(wait.topic), wait.partition, client}, wait);
   }
   [[nodiscard]] Duration worst() const { return std::max(each_.worst, by_name_.sum().worst); }
   [[nodiscard]] Duration all() const { return by_name_.sum().all; }
@@ -76,7 +71,7 @@ Counter::Counter(const Run& run, const Evidence& evidence, const Outcome& outcom
     : run_(run), evidence_(evidence), outcome_(outcome), values_(values) {}
 
 bool Counter::has_topic(const Filter& filter, const std::string& topic) const {
-  const std::string name(without_incarnation(topic));
+  const std::string name(scenario::without_incarnation(topic));
   return (filter.topic.empty() || filter.topic == name) && evidence_.covers(name);
 }
 
@@ -222,13 +217,13 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
     producers.add(wait.id, wait);
     if (filter.client.empty()) continue;
     writes.add(wait, wait.id);
-    unwritten.add({without_incarnation(wait.topic), wait.partition}, wait);
+    unwritten.add({scenario::without_incarnation(wait.topic), wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreadable) {
     if (!has_topic(filter, wait.topic) || !has_reader(filter, run_.history().readers()[wait.id]))
       continue;
     reads.add(wait, wait.id);
-    unread.add({without_incarnation(wait.topic), wait.partition}, wait);
+    unread.add({scenario::without_incarnation(wait.topic), wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreplicated) {
     if (has_topic(filter, wait.topic)) replication.add(wait);

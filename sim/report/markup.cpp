@@ -1,5 +1,7 @@
 #include "sim/report/markup.hpp"
 
+#include "engine/base/printable.hpp"
+
 namespace logarium::run {
 
 std::string markup_text(std::string_view text) {
@@ -25,7 +27,7 @@ std::string markup_text(std::string_view text) {
         out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
     }
   }
-  return out;
+  return printable(out);  // XML allows only valid UTF-8
 }
 
 }  // namespace logarium::run

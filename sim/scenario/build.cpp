@@ -206,6 +206,7 @@ class Builder {
   [[nodiscard]] ServerConfig config_of(const Server& process) const {
     const Cluster& cluster = model_.cluster;
     Properties properties = properties_of(cluster.config);
+    if (!cluster.racks.empty()) properties.erase("broker.rack");
     if (process.broker && !process.rack.empty()) properties["broker.rack"] = process.rack;
     for (const BrokerOverride& override : cluster.per_broker) {
       if (!process.broker || override.broker != process.id.value()) continue;

@@ -24,7 +24,14 @@ std::string check_configs(ConfigKind kind, const ConfigMap& config) {
       properties[name] = value.pick.empty() ? value.text : value.pick.front();
     }
   }
-  return config_problem(kind, properties);
+  const std::string problem = config_problem(kind, properties);
+  const bool is_drawn = std::ranges::any_of(config, [&problem](const auto& one) {
+    return (one.second.number || one.second.pick.size() > 1) && problem.contains(one.first);
+  });
+  return is_drawn ? problem +
+                        "; the least values of the distributions, and the first of each "
+                        "\"pick\", must go together"
+                  : problem;
 }
 
 void check_topic(const Topic& topic, const std::string& path, const Names& names,

@@ -96,4 +96,9 @@ class Watch {
 [[nodiscard]] std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
                                                   const Watch& watch);
 
+// "orders" for "orders#1", the first of the topics that had that name.
+[[nodiscard]] inline std::string_view without_incarnation(std::string_view topic) {
+  return topic.substr(0, topic.find('#'));
+}
+
 }  // namespace logarium::scenario

@@ -38,6 +38,13 @@ class InFolder(unittest.TestCase):
             self.save(f'{i}/{name}', FAILS)
             self.assertEqual(self.call('run', self.save(f'{i}/b.json', PASSES).parent)[:2], (1, 2))
 
+    def test_the_report_has_each_reason_and_any_file_name(self):
+        limits = {'at most': {'acked': 0}, 'at least': {'failed': 1}}
+        path = self.save('x\udcff.json', {**PASSES, 'expect': limits})
+        self.assertEqual(self.call('run', path), (1, 1, 0))
+        message = ElementTree.parse(self.report).find('.//failure').get('message')
+        self.assertEqual(message.count('expected at '), 2, message)
+
     def test_links_are_followed_once(self):
         folder = self.save('all/b.json', PASSES).parent
         (folder / 'more').symlink_to(self.save('real/a.json', FAILS).parent)

@@ -42,6 +42,23 @@ class Limits(Case):
         self.assertEqual({frozenset(name for name in names if name in one['reason']): one['seeds']
                           for one in groups}, hit)
 
+    def test_the_unit_of_a_time_makes_no_other_group(self):
+        count = 'longest write latency'
+        pause = {'at': '1s', 'for': {'pick': ['600ms', '2s']}, 'pause': 'leader(t-0)'}
+        scenario = {'faults': [pause], 'expect': {'at most': {count: '50ms'}}}
+        latencies = [run('--seed', str(seed), **SHORT, **scenario)['counts'][count]
+                     for seed in range(1, 7)]
+        self.assertTrue(min(latencies) < 1000 < max(latencies), latencies)
+        self.assertEqual(len(sweep('1..6', **scenario)['groups']), 1)
+
+    def test_a_comparison_says_when_it_draws_a_config_again(self):
+        scenario = SHORT | {'cluster': {'config': {
+            'broker.heartbeat.interval.ms': {'pick': [400, 2500]}}}}
+        for values, noted in ('2s,3s', True), ('3s,4s', False):
+            done = call(['compare'], scenario, '--seeds', '1..6', '--vary',
+                        f'broker.session.timeout.ms={values}')
+            self.assertEqual(done.stderr.count('configs were drawn again'), int(noted), done.stderr)
+
     def test_a_comparison_marks_a_pass_that_exceeds_a_limit(self):
         scenario = {**SHORT, 'expect': {'at most': {'longest write latency': '100ms'}}}
         text = call(['compare'], scenario, '--seeds', '1..2', '--vary', 'linger.ms=1,500').stdout
@@ -66,6 +83,18 @@ class Coverage(Case):
                          [(0, 'chaos ended before its `delay` was over'),
                           (2, 'its target was down, or already in that state')])
 
+    def test_a_fault_whose_interval_is_too_long_was_drawn(self):
+        coverage = sweep('1', '--coverage', faults=[{'every': '1h', 'pause': 'broker(1)'}])
+        (idle,) = coverage['coverage']['faults_without_effect']
+        self.assertEqual(idle['reason'], 'its trigger never came')
+
+    def test_paused_leaders_are_not_steady(self):
+        for target, state in ('brokers', 'partition without leader'), (
+                'controllers', 'quorum election'):
+            faults = [fault(1, 'pause', target, 6), fault(4, 'reset', {'from': 'brokers'})]
+            states = sweep('1', '--coverage', faults=faults)['coverage']['faults_by_state']
+            self.assertEqual((states['pause']['steady'], states['reset'][state]), (1, 1))
+
     def test_zookeeper_mode_without_a_control_plane_is_not_steady(self):
         for target in 'controller', 'zookeepers':
             faults = [fault(1, 'crash', target, 6), fault(4, 'reset', {'from': 'brokers'})]
@@ -82,6 +111,12 @@ class Files(Case):
                            ('logs/t-0/*.lo', True), ('logs/u*/*.log', True)):
             result = run(**SHORT, faults=[fault(4, 'bit rot', {'target': 'brokers', 'path': path})])
             self.assertEqual(bool(result['faults_without_effect']), idle)
+
+    def test_racks_override_broker_rack_for_controllers_too(self):
+        scenario = {**SHORT, 'cluster': {'racks': ['a', 'b', 'c']},
+                    'faults': [fault(1, 'power loss', 'rack(a)', 2)]}
+        done = call(['run'], scenario, '--set', 'broker.rack=a')
+        self.assertIn('power loss rack(a): broker-1\n', done.stdout)
 
     def test_an_assignment_gives_the_number_of_partitions(self):
         topic = {'name': 't', 'assignment': [[1, 2], [2, 3]]}
