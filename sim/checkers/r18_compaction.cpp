@@ -297,8 +297,15 @@ class Compaction final : public CheckerOf<Compaction> {
     std::erase_if(all, [](const Reads& one) { return one.uids.empty(); });
     return all;
   }
+  // The offset after the last tombstone of the key that the partition's leader has removed.
+  [[nodiscard]] Offset deleted_at_leader(const ClusterState& state, const Key& key) const {
+    const ReplicaState* leader = state.find(key.first)->last_leader();
+    const auto own = leader ? deletions_.find({leader->node, key.first}) : deletions_.end();
+    const bool any = own != deletions_.end() && own->second.contains(key.second);
+    return any ? own->second.at(key.second) + 1 : Offset(0);
+  }
   // A reader misses a deletion if it holds any value of the key when it passes the tombstone's
-  // place.
+  // place, or when the leader removes a tombstone that it has not reached.
   void count_missed_deletions(const ClusterState& state, const world::World& world,
                               Findings& findings) const {
     if (gone_.empty()) return;
@@ -310,7 +317,7 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     for (Reads& reads : reads_of(state, world)) {
       for (const auto& [key, removed] : gone_) {
-        const Offset reached = reads.reached[key.first];
+        const Offset reached = std::max(reads.reached[key.first], deleted_at_leader(state, key));
         bool holds = false;
         for (const auto& [offset, version] : deleted[key]) {
           if (reads.uids.contains(version.uid)) {

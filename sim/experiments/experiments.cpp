@@ -25,6 +25,8 @@ struct Claim {
   const WaitList* list = nullptr;
   const Impact::Wait* wait = nullptr;
   const Impact::Reason* reason = nullptr;
+
+  [[nodiscard]] Duration rest() const { return wait->total - reason->lasted; }
 };
 
 // Controllers have the shared value, even if each broker has its own.
@@ -257,10 +259,11 @@ void compare_wait(Experiment& out, const scenario::Model& model, const Claim& cl
   out.effect = out.effect && out.problem.empty();
 }
 
-// The waits that name one setting: in each list that in which it had its greatest part.
+// The waits that name one setting: in each list that in which it had its greatest part, and that
+// with the least time for other causes.
 struct Claims {
   Claim main;
-  std::array<Claim, kWaitLists.size()> by_list;
+  std::array<Claim, 2 * kWaitLists.size()> by_list;
 
   // A stall shows the effect better than one slow record does, unless it is far shorter.
   void offer(const Claim& claim) {
@@ -268,8 +271,10 @@ struct Claims {
     if (main.reason == nullptr ||
         lasted > main.reason->lasted * (claim.list->shown == nullptr ? 1 : 3))
       main = claim;
-    Claim& known = by_list[static_cast<std::size_t>(claim.list - kWaitLists.data())];
-    if (known.reason == nullptr || lasted > known.reason->lasted) known = claim;
+    const auto index = static_cast<std::size_t>(claim.list - kWaitLists.data());
+    Claim &longest = by_list[index], &purest = by_list[kWaitLists.size() + index];
+    if (longest.reason == nullptr || lasted > longest.reason->lasted) longest = claim;
+    if (purest.reason == nullptr || claim.rest() < purest.rest()) purest = claim;
   }
 };
 

@@ -29,15 +29,19 @@ scenario::PlanRef without(scenario::Plan plan, std::optional<std::size_t> origin
   return std::make_shared<const scenario::Plan>(std::move(plan));
 }
 
-// By subject.
+// By subject. The topics of one name count as one, because a fault may be what re-creates it.
 std::map<std::string, Duration> totals(const WaitList& list, const Impact& impact,
                                        const Impact& first) {
-  std::map<std::string, Duration> out;
+  std::map<std::string, std::vector<history::Period>> periods;
   for (const Impact::Wait& wait : impact.*list.waits) {
     if (!list.reports(list.shown == nullptr ? impact : first, wait)) continue;
-    Duration& total = out[list.subject(wait.who, fmt::format("{}-{}", wait.topic, wait.partition))];
-    total = total + wait.total;
+    const std::string partition =
+        fmt::format("{}-{}", scenario::without_incarnation(wait.topic), wait.partition);
+    std::vector<history::Period>& all = periods[list.subject(wait.who, partition)];
+    for (const Impact::Stretch& one : wait.stretches) all.push_back({one.from, one.to});
   }
+  std::map<std::string, Duration> out;
+  for (const auto& [subject, all] : periods) out[subject] = history::time_covered(all);
   return out;
 }
 

@@ -99,6 +99,14 @@ bool is_advised(const Impact::Reason& reason, Duration held, Duration wait) {
   return applied && setting_decides(reason, wait);
 }
 
+// A follower that the leader removed in the end would have left sooner with a shorter lag time,
+// also while its session seemed to end first.
+bool has_advice_of(const Cause& earlier, const Cause& last) {
+  return earlier.advice.setting == last.advice.setting ||
+         (last.why == Why::kFollower && last.advice.setting == "replica.lag.time.max.ms" &&
+          earlier.advice.setting.ends_with("session.timeout.ms"));
+}
+
 // Whether shortening the causes before this phase would gain nothing.
 bool hides_earlier_ones(const Phase& phase, Duration wait) {
   const Cause& cause = phase.cause;
@@ -167,7 +175,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     // An attempt to connect that succeeds at once is seen until the next look.
     const bool momentary =
         phase->cause.why == Why::kConnecting && (phase->to - phase->from) * 2 <= kStall;
-    if (phase->cause.advice.setting == known->cause.advice.setting && !momentary)
+    if (has_advice_of(phase->cause, known->cause) && !momentary)
       applied = applied + (phase->to - phase->from);
     if (hides_earlier_ones(*phase, phases.back().to - phases.front().from)) {
       hiding = hiding + (phase->to - phase->from);

@@ -39,6 +39,12 @@ class RecordAdviser {
       for (const auto& [reader, reading] : partition.readings) {
         for (const history::Reading::Jump& jump : reading.jumps)
           add_removers(ref, jump, removers_[partition.topic]);
+        // It has not noticed these yet.
+        const checkers::PartitionState* log = run_.suite().state().find(ref);
+        const Offset next = std::max(reading.reached, reading.start.value_or(Offset(0)));
+        if (log != nullptr && next < log->ghost_start)
+          add_removers(ref, {next, log->ghost_start, Skip::kOutOfRange},
+                       removers_[partition.topic]);
       }
     }
     for (const auto& [topic, removers] : removers_) {
@@ -100,6 +106,13 @@ class RecordAdviser {
             "{} of the records of {} that {} skipped were still in the log: its offset was out of "
             "range, and auto.offset.reset did not move it to the start",
             one.account.reset_past, one.account.topic, printable(one.reader.name)));
+      }
+      if (lacks_offset && seeks_to_end(one.reader)) {
+        notes.insert(fmt::format(
+            "{} had no result from a partition of {} when it restarted, so \"from\": \"latest\" "
+            "applied again; auto.offset.reset has no effect on that",
+            printable(one.reader.name), one.account.topic));
+        lacks_offset = false;
       }
       if (!passed && !lacks_offset) continue;
       for (const history::ClientId client : one.reader.clients) {
@@ -209,6 +222,16 @@ class RecordAdviser {
  private:
   // Those of Apache Kafka are observed too late to tell what was still in the log.
   [[nodiscard]] bool sees_log_starts() const { return run_.world().options().foreign == nullptr; }
+
+  // A simulated consumer with `assign` seeks to where its `from` says.
+  [[nodiscard]] bool seeks_to_end(const history::Reader& reader) const {
+    const auto& clients = run_.driver().roster().client_of;
+    return reader.group.empty() && std::ranges::any_of(reader.clients, [&](history::ClientId id) {
+             const auto entry = clients.find(NodeIndex(id));
+             return entry != clients.end() &&
+                    run_.plan().model.clients[entry->second].from == scenario::ReadFrom::kLatest;
+           });
+  }
 
   using Limits = std::set<std::pair<std::string, std::int64_t>>;
   // What removed records that a reader had yet to get.

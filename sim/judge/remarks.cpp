@@ -195,14 +195,19 @@ void add_full_disk(Outcome& outcome, const Run& run) {
 }
 
 void add_early_deletions(Outcome& outcome, const Run& run, const Evidence& evidence) {
-  for (const auto& [topic, clock] : run.retention().fast_clocks) {
-    if (!is_reported(run, evidence, topic)) continue;
+  const auto add_clock = [&](const RetentionClues::FastClock& clock, const std::string& what,
+                             std::string_view setting) {
     outcome.remarks.push_back(
-        fmt::format("{} deleted records of {} before retention.ms was over: its clock was {} ahead",
-                    run.world().name(clock.broker), topic,
+        fmt::format("{} deleted {} before {} was over: its clock was {} ahead",
+                    run.world().name(clock.broker), what, setting,
                     scenario::unit_words(scenario::Unit::kDuration,
                                          seconds(clock.ahead.whole_ms() / 1000).ns)));
+  };
+  for (const auto& [topic, clock] : run.retention().fast_clocks) {
+    if (is_reported(run, evidence, topic)) add_clock(clock, "records of " + topic, "retention.ms");
   }
+  for (const auto& [group, clock] : run.retention().fast_coordinators)
+    add_clock(clock, "offsets of group " + printable(group), "offsets.retention.minutes");
   for (const std::string& topic : run.retention().old_timestamps) {
     if (!is_reported(run, evidence, topic)) continue;
     outcome.remarks.push_back(

@@ -407,6 +407,9 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
   Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
   if (partition.replicas.size() == 1) cause.detail = "the replication factor is 1";
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  // Those that restart after such an exit lose their place in the ELR.
+  const bool all_full =
+      std::ranges::all_of(partition.replicas, [this](NodeId id) { return has_full_disk(id); });
   // A broker can lead once it has recovered its logs.
   for (const NodeId id : partition.replicas) {
     const checkers::ReplicaState* replica = partition.replica(id);
@@ -415,7 +418,8 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
     if (eligible && replica != nullptr && !replica->open && runs(replica->node) &&
         scene_.world.disk_slowed(replica->node))
       return {Why::kSlowDisk, replica->node};
-    if (eligible && has_full_disk(id)) cause.detail = "a full disk has stopped an eligible one";
+    if ((eligible || all_full) && has_full_disk(id))
+      cause.detail = "a full disk has stopped an eligible one";
   }
   if (scene_.state.has_zookeeper()) return cause;
   for (const NodeId id : partition.replicas) {

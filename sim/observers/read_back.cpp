@@ -28,6 +28,28 @@ std::int64_t lag_from(const checkers::ClusterState& state, PartitionRef ref, Off
   return std::max<std::int64_t>(partition->ghost_end - from, 0);
 }
 
+// The records that were removed beyond the offset of a group which has given the partition up.
+// Nobody has skipped them, so they remain its lag.
+std::int64_t removed_after_use(const checkers::ClusterState& state, const history::History& history,
+                               const std::string& group, const checkers::GroupPartition& one) {
+  const checkers::PartitionState* partition = state.find(one.ref);
+  const std::optional<Offset> committed = one.committed();
+  if (partition == nullptr || partition->deleted || !committed ||
+      *committed >= partition->ghost_start || !history.partitions().contains(one.ref))
+    return 0;
+  std::optional<Offset> reached;
+  for (const auto& [id, reading] : history.partitions().at(one.ref).readings) {
+    const history::Reader& reader = history.readers()[id];
+    if (reader.group != group) continue;
+    if (reading.wanted || !reader.joins) return 0;
+    reached = reading.reached;
+  }
+  if (!reached) return 0;
+  Offset from = std::max(*committed, *reached);
+  if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
+  return std::max<std::int64_t>(partition->ghost_start - from, 0);
+}
+
 Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPartition& one,
                       const GroupCosts* costs) {
   if (const std::optional<Offset> committed = one.committed()) return *committed;
@@ -122,8 +144,10 @@ std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state
   const GroupRef named = group_ref(group);
   for (const checkers::GroupState& known : state.groups().all()) {
     if (!group.empty() && known.ref != named) continue;
-    for (const checkers::GroupPartition& one : known.partitions)
-      out[one.ref] += lag_from(state, one.ref, last_offset_of(known, one, costs));
+    for (const checkers::GroupPartition& one : known.partitions) {
+      out[one.ref] += lag_from(state, one.ref, last_offset_of(known, one, costs)) +
+                      removed_after_use(state, history, known.name, one);
+    }
   }
   // A client.id may also read topics that have nothing to do with its group.
   std::set<std::pair<std::string, std::string>> committed;  // groups and topics

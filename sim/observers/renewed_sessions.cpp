@@ -50,7 +50,9 @@ void RenewedSessions::on_note(const Scene& scene, NodeIndex node, const Note& no
     const std::string_view renewal = group == groups_.end()
                                          ? renewal_for_brokers(scene, note)
                                          : renewal_for_members(scene, note, group->second);
-    if (!renewal.empty() && now - silence.since > history::kStall) silence.renewal = renewal;
+    if (renewal.empty() || now - silence.since <= history::kStall) continue;
+    if (silence.renewal.empty()) silence.renewed = now;
+    silence.renewal = renewal;
   }
 }
 
@@ -60,6 +62,7 @@ void RenewedSessions::add_to(Cause& cause, Instant now) const {
   if (!of_node || !cause.node || !cause.advice.setting.ends_with("session.timeout.ms")) return;
   const auto silence = silent_.find(*cause.node);
   if (silence != silent_.end() && !silence->second.renewal.empty() &&
+      now - silence->second.renewed > history::kStall &&
       now - silence->second.since > milliseconds(cause.advice.value))
     cause.session = silence->second.renewal;
 }

@@ -20,13 +20,14 @@ class RenewedSessions {
                   note::GroupCoordinatorLoaded>();
 
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
-  // Says so if the cause is such a session, and the first one would be over.
+  // Says so if the cause is such a session, it has run for a while, and the first would be over.
   void add_to(Cause& cause, Instant now) const;
 
  private:
   struct Silence {
     Instant since;
     std::string_view renewal = {};
+    Instant renewed = {};  // first
   };
   std::map<NodeIndex, Silence> silent_;
   std::map<NodeIndex, GroupRef> groups_;  // that each client joined last

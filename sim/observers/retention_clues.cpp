@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <variant>
 
+#include "engine/base/note_group.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/log/paths.hpp"
 #include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 
 namespace logarium::run {
@@ -141,6 +143,18 @@ void on_deleted(const Scene& scene, NodeIndex broker, const note::SegmentDeleted
   }
 }
 
+// No offset is older than the run.
+void on_expired(const Scene& scene, NodeIndex broker, GroupRef ref, RetentionClues& out) {
+  const server::ServerNode* server = checkers::server_at(scene.world, broker);
+  const checkers::GroupState* group = scene.state.groups().find(ref);
+  if (server == nullptr || group == nullptr) return;
+  const std::int64_t early_ms = server->setup()->config.broker.offsets_retention_minutes * 60'000 -
+                                (scene.world.now() - Instant{0}).whole_ms();
+  const Duration ahead = clock_lead(scene.world, broker);
+  if (early_ms > kSkewMs && ahead.whole_ms() >= early_ms)
+    out.fast_coordinators.insert({group->name, {broker, ahead}});
+}
+
 }  // namespace
 
 void RetentionClues::on_event(const Scene& scene, const world::EventView& event) {
@@ -150,6 +164,9 @@ void RetentionClues::on_event(const Scene& scene, const world::EventView& event)
     } else if (const auto* moved = note.get_if<note::LogStartMoved>()) {
       if (moved->cause == note::StartCause::kDeleteRecords)
         deleted_on_request[moved->partition].insert(moved->start);
+    } else if (const auto* gone = note.get_if<note::OffsetForgotten>()) {
+      if (gone->cause == note::ForgetCause::kExpired)
+        on_expired(scene, event.node, gone->group, *this);
     } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
       on_elected(scene, event.node, leads->partition, *this);
     } else if (const auto* rolled = note.get_if<note::SegmentRolled>()) {

@@ -33,6 +33,8 @@ struct RetentionClues {
     Duration ahead;
   };
   std::map<std::string, FastClock> fast_clocks;
+  // The first coordinator whose clock made offsets expire early, by group.
+  std::map<std::string, FastClock> fast_coordinators;
   // Where a follower's log starts after its last such deletion.
   struct EarlyStart {
     Offset start;

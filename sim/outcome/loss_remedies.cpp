@@ -215,8 +215,7 @@ void add_remedies(Outcome& outcome, const Run& run) {
     }
     loss.explanation = blame_text(*cut->judgement.facts, now, *remedy,
                                   state.has_zookeeper() ? "ZooKeeper mode" : "the cluster");
-    loss.remedy = changes_between(now, remedy->settings, run.plan().model,
-                                  topic_name(outcome, loss.partition.topic));
+    loss.remedy = changes_between(now, remedy->settings, run.plan().model, partition->promise.name);
     // KRaft fences brokers at other times than ZooKeeper.
     const bool guessed = state.has_zookeeper() && remedy->settings.elr;
     loss.advice = fmt::format("{}: {}",

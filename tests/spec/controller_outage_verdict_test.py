@@ -115,6 +115,18 @@ class RenewedSession(Case):
         wait = write_wait(fault(5, 'crash', 'controller', 5), fault(20, 'crash', 'broker(1)', 30))
         self.assertNotIn('anew', str(wait))
 
+    def test_a_renewed_session_that_the_leader_does_not_wait_for(self):
+        wait = write_wait(fault(10, 'crash', 'broker(2)', 80), fault(20, 'crash', 'majority', 30),
+                          cluster=MODES[1][0])
+        self.assertAlmostEqual(wait['total_s'], 40, delta=2)
+        self.assertNotIn('anew', str(wait))
+
+    def test_the_lag_time_that_ends_the_wait_after_a_failover(self):
+        wait = write_wait(fault(10, 'crash', 'broker(3)', 60), fault(18, 'crash', 'controller', 60),
+                          cluster={'config': {'replica.lag.time.max.ms': '10s'}})
+        self.assertTrue(10 <= wait['total_s'] <= 15.5, wait)
+        self.assertEqual(wait['setting'], 'replica.lag.time.max.ms')
+
 
 class LagTimeOrRenewedSession(Case):
     def test_the_timer_that_ends_first_is_named(self):

@@ -31,6 +31,13 @@ class Counts(Case):
 
 
 class Waits(Case):
+    def test_a_wait_stays_the_same_when_its_topic_is_not_re_created(self):
+        faults = [fault(5, 'pause', 'broker(1)', 4), {'at': '30s', 'delete topic': 't'},
+                  {'at': '31s', 'create topic': {'name': 't'}}]
+        writer = producer(rate='20/s', records=400)
+        found = experiments(*faults, clients=[writer])
+        self.assertEqual([len(found[index]['waits']) for index in range(3)], [1, 0, 0])
+
     def test_each_figure_is_that_of_the_scenario_without_the_fault(self):
         leader, bystander = fault(10, 'crash', 'broker(1)', 65), fault(30, 'crash', 'broker(4)', 5)
         found = experiments(QUORUM, leader, bystander)

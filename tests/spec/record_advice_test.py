@@ -48,6 +48,26 @@ class Records(Case):
         (other,) = result['experiments']
         self.assertIn('still not as expected: expected at most 0 skipped', other['side_effects'][0])
 
+    def test_a_loss_in_a_topic_that_is_re_created_later(self):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': True}}
+        text = call(['run'], {
+            'topics': [topic], 'clients': [producer(rate='10/s', records=100)],
+            'faults': [{'at': '5s', 'for': '15s', 'stop': 'broker(2)'},
+                       {'at': '15s', 'for': '20s', 'crash': 'broker(1)'},
+                       {'at': '37s', 'delete topic': 't'},
+                       {'at': '38s', 'create topic': {'name': 't'}}]}, '--explain').stdout
+        self.assertIn('enable=false: 0 acknowledged records lost instead of 50', text)
+
+    def test_a_setting_that_shortens_only_a_lesser_wait(self):
+        reader = member(name='w', count=2, config={'group.protocol': 'consumer'})
+        result = run('--explain', topics=[{'name': 't', 'partitions': 3}], duration='120s',
+                     clients=[producer(rate='20/s', keys={'uniform': [0, 50]}), reader],
+                     faults=[{'at': '10s', 'crash': 'client(w-1)'}])
+        one = next(one for one in result['experiments'] if 'heartbeat' in one['setting'])
+        gain = one if one['effect'] else one['other_wait']
+        self.assertLess(gain['after_s'], gain['before_s'] - 2)
+
     def test_sends_that_expire_in_an_outage(self):
         config = {'delivery.timeout.ms': '3s', 'request.timeout.ms': '2s'}
         result = run('--explain', clients=[producer(rate='10/s', config=config)], duration='60s',

@@ -57,6 +57,15 @@ class FullDisks(Case):
         restart = {'at': '26s', 'restart': 'broker(3)'}
         self.assertNotIn('its disk is full', report([full(3), restart, crash]))
 
+    def test_brokers_that_restart_onto_full_disks(self):
+        result = run(disk={'capacity': '1MiB'}, phases=[{'chaos': '70s'}, {'heal': 'all'},
+                                                        {'quiesce': {'within': '90s'}}],
+                     topics=[{'name': 't', 'config': {'min.insync.replicas': 2}}],
+                     clients=[producer(rate='20/s', **{'value size': '1000B'})])
+        cause = result['availability']['without_writes'][0]['causes'][0]
+        self.assertGreater(cause['lasted_s'], 80)
+        self.assertIn('a full disk', cause['text'])
+
     def test_a_fault_that_fills_the_disk_blames_no_topic(self):
         text = report([{'at': '5s', 'for': '5s', 'disk full': 'broker(1)'}])
         self.assertIn('the disk is full', text)
@@ -64,6 +73,18 @@ class FullDisks(Case):
 
 
 class EarlyExpiry(Case):
+    def test_a_coordinators_clock_is_named_only_if_it_made_offsets_expire(self):
+        for minutes, by, named in (10080, '8d', True), (1, '5s', False):
+            config = {'offsets.retention.minutes': minutes,
+                      'offsets.retention.check.interval.ms': '2s'}
+            step = {'at': '15s', 'clock step': {'target': 'coordinator(g)', 'by': by}}
+            text = call(['run'], {
+                'cluster': {'config': config}, 'duration': '130s',
+                'clients': [producer(rate='10/s'), member()],
+                'faults': [{'at': '10s', 'for': '80s', 'leave': 'members(g)'}, step]}).stdout
+            self.assertIn('the committed offsets of g for t-0 expire', text)
+            self.assertEqual('offsets of group g before offsets.retention.minutes' in text, named)
+
     def test_a_leaders_clock_is_named_if_it_passes_the_retention_time(self):
         self.assertIn('broker-1 deleted records of t before retention.ms was over: its clock was '
                       '192 h ahead', report(clock('broker(1)', '8d')))

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""Records that are removed while their reader is away for good. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import Case, member, producer, reader_in, run
+
+CLUSTER = {'config': {'log.retention.check.interval.ms': '1s', 'log.initial.task.delay.ms': '1s',
+                      'log.cleaner.backoff.ms': '1s'}}
+SHORT = {'retention.ms': '5s', 'segment.ms': '1s'}
+LEAVE = {'at': '5s', 'leave': 'members(g)'}
+
+
+def hundred(*faults, config, options=()):
+    return run(*options, cluster=CLUSTER, topics=[{'name': 't', 'config': config}, {'name': 'u'}],
+               clients=[producer(rate='10/s', records=100), member(topics=['t', 'u'])],
+               faults=faults)
+
+
+class Unsubscribed(Case):
+    def test_removal_does_not_lower_the_lag(self):
+        drop = {'at': '5s', 'subscribe': {'target': 'members(g)', 'topics': ['u']}}
+        kept = hundred(drop, config={})
+        self.assertEqual(kept['counts']['lag'], 100 - reader_in(kept)['delivered'])
+        self.assertGreater(kept['counts']['lag'], 40)
+        for result in (hundred(drop, config=SHORT),
+                       hundred(drop, {'at': '20s', 'delete records': 't-0'}, config={})):
+            counts = result['counts']
+            self.assertEqual((counts['lag'], counts['skipped']), (kept['counts']['lag'], 0))
+
+    def test_a_group_that_has_left_skips_them_instead(self):
+        counts = hundred(LEAVE, config=SHORT)['counts']
+        self.assertEqual((counts['lag'], counts['skipped']), (0, 100 - counts['consumed']))
+
+
+class Retention(Case):
+    def test_it_is_named_and_tried_without_an_offset_reset(self):
+        for more in [], [{'at': '30s', 'delete topic': 't'}]:
+            result = hundred(LEAVE, *more, config=SHORT, options=['--explain'])
+            self.assertIn('(retention.ms=5000)', str(result['remarks']))
+            (one,) = result['record_experiments']
+            self.assertEqual((one['before'] > 40, one['after']), (True, 0))
+
+
+class Tombstones(Case):
+    def missed(self, leave, retention='2s'):
+        config = {'segment.ms': '1s', 'cleanup.policy': 'compact', 'delete.retention.ms': retention,
+                  'min.cleanable.dirty.ratio': 0.01}
+        writer = producer(rate='10/s', keys={'uniform': [0, 99]}, tombstones='30%')
+        return run(cluster=CLUSTER, topics=[{'name': 't', 'config': config}], faults=[leave],
+                   clients=[writer, member()])['counts']['missed deletions']
+
+    def test_a_group_misses_them_whether_or_not_it_returns(self):
+        returns = self.missed(fault(15, 'leave', 'members(g)', 24))
+        self.assertGreater(returns, 10)
+        self.assertEqual(self.missed(LEAVE | {'at': '15s'}), returns)
+        self.assertEqual(self.missed(LEAVE | {'at': '15s'}, '1h'), 0)
+
+
+class OwnAssignment(Case):
+    def test_from_latest_is_named_and_no_reset_policy_is_tried(self):
+        reader = {'consumer': {'name': 'c', 'assign': 't', 'from': 'latest'}}
+        result = run('--explain', clients=[producer(rate='10/s', start='12s'), reader],
+                     faults=[fault(10, 'crash', 'client(c-1)', 10)])
+        self.assertAlmostEqual(result['counts']['skipped'], 80, delta=2)
+        self.assertIn('"from": "latest" applied again', ' '.join(result['remarks']))
+        self.assertEqual(result['record_experiments'], [])
+
+
+if __name__ == '__main__':
+    unittest.main()
