@@ -1,38 +1,33 @@
 #include "sim/import/variables.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "engine/config/value_text.hpp"
 #include "engine/live/environment.hpp"
-#include "sim/import/client_file.hpp"
 #include "sim/import/hard_wrap.hpp"
+#include "sim/import/manifest.hpp"
 #include "sim/import/markup.hpp"
 #include "sim/scenario/config_names.hpp"
 
 namespace logarium::importer {
 namespace {
 
-constexpr std::string_view kOfKafka = "KAFKA_";
-constexpr std::string_view kNextContainer = "environment:";
-constexpr std::string_view kNoValue = "${}";
-
 // As a shell splits it: without quotes, a comment and the backslash at its end. A quote that stays
-// open leaves the last word without a known value.
+// open, or a command in backquotes, leaves its word without a known value.
 std::vector<std::string> shell_words(std::string_view line) {
   std::vector<std::string> out(1);
   char quote = 0;
   for (const char c : line) {
     if (quote == 0 && c == '#' && out.back().empty()) break;
-    if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
+    if (c == '`') {
+      out.back() += kNoValue;
+    } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
       quote = quote == 0 ? c : '\0';
-    } else if (quote != 0 || (c != ' ' && c != '\t' && c != '\r')) {
+    } else if (quote != 0 || !std::string_view(" \t\r;").contains(c)) {
       out.back() += c;
     } else if (!out.back().empty()) {
       out.emplace_back();
@@ -43,38 +38,42 @@ std::vector<std::string> shell_words(std::string_view line) {
   return out;
 }
 
-std::string_view name_at_start(std::string_view text) {
-  return text.substr(0, text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
-                                               "abcdefghijklmnopqrstuvwxyz"));
-}
+// What one line sets.
+struct Assignments {
+  Properties variables;
+  std::vector<std::string> overrides;  // of kafka-server-start.sh
+};
 
-// Where the name ends in "A=b" or "KAFKA_A:"; 0 for any other word.
-std::size_t end_of_variable(std::string_view word) {
-  const std::size_t end = name_at_start(word).size();
-  const std::string_view rest = word.substr(end);
-  return rest.starts_with('=') || (rest.starts_with(':') && word.starts_with(kOfKafka)) ? end : 0;
-}
-
-Properties variables_in(std::string_view line) {
-  std::vector<std::string> words = shell_words(line);
-  if (!words.empty() && words.front() == "-") words.erase(words.begin());
-  if (words.empty()) return {};
-  const std::string first = words.front();
-  const bool of_shell =
-      first.starts_with('-') || first == "export" || first == "docker" || first == "podman";
-  if (!of_shell && end_of_variable(first) == 0) return {};
-  Properties out;
+// Any command may have "A=b" among its words. "KAFKA_A: b" is a line of YAML that is not valid.
+Assignments assignments_in(std::string_view line) {
+  Assignments out;
+  if (line.starts_with("//") || line.starts_with('!')) return out;
   std::string* value = nullptr;  // in YAML it follows a blank, and a list may have blanks
+  bool overrides = false;
+  std::string plain(line);
+  // The JSON list of `docker inspect`.
+  for (std::size_t at = 0; line.starts_with('[') && (at = plain.find("\",\"", at)) != kNowhere;)
+    plain[++at] = ' ';
+  const std::vector<std::string> words = shell_words(plain);
   for (std::string_view word : words) {
-    if (word.starts_with("--env=")) word.remove_prefix(word.find('=') + 1);
-    const bool continues =
-        !of_shell && value != nullptr && (value->empty() || value->ends_with(','));
-    const std::size_t end = end_of_variable(word);
-    if (end > 0 && (!continues || word.starts_with(kOfKafka))) {
-      value = &(out[std::string(word.substr(0, end))] = word.substr(end + 1));
-    } else if (continues) {
-      // Only valid YAML has blocks, anchors and aliases.
-      *value += value->empty() && std::string_view(">|&*").contains(word.front()) ? kNoValue : word;
+    const bool first = word.data() == words.front().data();
+    for (const std::string_view option : {"--env=", "-e", "["}) {
+      if (word.starts_with(option)) word.remove_prefix(option.size());
+    }
+    if (line.starts_with('[') && word.ends_with(']')) word.remove_suffix(1);
+    const std::string name(variable_at_start(word));
+    const std::string_view rest = word.substr(name.size());
+    if (std::exchange(overrides, word == "--override")) {
+      out.overrides.emplace_back(word);
+    } else if (first && rest.starts_with(':') && name.starts_with(kOfKafka)) {
+      value = &(out.variables[name] = rest.substr(1));
+    } else if (value != nullptr && !word.empty() && (value->empty() || value->ends_with(','))) {
+      // Only valid YAML has blocks, anchors and aliases. kubectl describes references.
+      *value +=
+          value->empty() && std::string_view(">|&*(<").contains(word.front()) ? kNoValue : word;
+    } else if (rest.starts_with('=') && !name.empty()) {
+      std::string& own = out.variables[name] = rest.substr(1);
+      value = first && own.ends_with(',') ? &own : nullptr;
     } else {
       value = nullptr;
     }
@@ -91,7 +90,7 @@ std::string with_values(const std::string& variable, std::string_view value,
   for (std::size_t at = value.find('$'); at != kNowhere; at = value.find('$')) {
     out += value.substr(0, at);
     value.remove_prefix(at + 1);
-    std::string_view inner = name_at_start(value);
+    std::string_view inner = variable_at_start(value);
     if (value.starts_with('{') || value.starts_with('(')) {
       const std::size_t end = value.find(value.starts_with('{') ? '}' : ')');
       if (end == kNowhere) return std::string(kNoValue);
@@ -99,7 +98,7 @@ std::string with_values(const std::string& variable, std::string_view value,
       value.remove_prefix(2);
     }
     value.remove_prefix(inner.size());
-    const std::string name(name_at_start(inner));
+    const std::string name(variable_at_start(inner));
     std::string_view rest = inner.substr(name.size());
     if (rest.starts_with(':')) rest.remove_prefix(1);
     const auto found = known.find(name);
@@ -108,8 +107,9 @@ std::string with_values(const std::string& variable, std::string_view value,
       out += found->second;
     } else if (rest.starts_with('-') && !rest.contains('$')) {
       out += rest.substr(1);
-      notes.add(Notes::Kind::kAssumed, "these variables have their placeholders' defaults",
-                variable);
+      if (variable.starts_with(kOfKafka))
+        notes.add(Notes::Kind::kAssumed, "these variables have their placeholders' defaults",
+                  variable);
     } else {
       return std::string(kNoValue);
     }
@@ -118,101 +118,81 @@ std::string with_values(const std::string& variable, std::string_view value,
   return out.append(value);
 }
 
-// The YAML's variables as "KAFKA_A='b'", with a line kNextContainer before each container, and the
-// configs and scripts that it holds. Empty unless it is YAML with such variables.
-std::optional<std::string> lines_of_yaml(std::string_view text) {
-  const Result<Entries> entries = yaml_leaves(std::string(text));
-  if (!entries) return std::nullopt;
-  std::string out, container, named;  // `named`: by the last "name" of a Kubernetes list
-  bool any = false;
-  const auto add = [&](std::string_view owner, std::string_view name, std::string value) {
-    // The data of a ConfigMap are those of the container that uses it.
-    if (name.starts_with(kOfKafka) && !owner.ends_with("/data") && owner != container &&
-        !std::exchange(container, std::string(owner)).empty())
-      out.append(kNextContainer) += '\n';
-    any = any || name.starts_with(kOfKafka);
-    std::ranges::replace(value, '\n', ' ');
-    std::ranges::replace(value, '\'', '"');
-    out += fmt::format("{}='{}'\n", name, without_blanks(value));
-  };
-  const auto parent = [](std::string_view path) { return path.substr(0, path.rfind('/')); };
-  for (const live::PropertyLine& entry : entries.value()) {
-    const std::string_view path = entry.name, key = path.substr(path.rfind('/') + 1);
-    const std::string_view value = entry.value, variable = name_at_start(value);
-    if (path.substr(name_at_start(path).size()).starts_with("/x-"))
-      continue;  // Compose's place for anchors
-    const bool in_list = parent(parent(path)).ends_with("/env");
-    if (in_list && key == "name") {
-      named = value;
-    } else if (in_list && key == "value") {
-      add(parent(parent(path)), named, entry.value);
-    } else if (path.contains("/env/") && path.contains("/valueFrom/")) {
-      add(path.substr(0, path.rfind("/env/") + 4), named, std::string(kNoValue));
-    } else if (key.starts_with(kOfKafka) && key == name_at_start(key)) {
-      add(parent(path), key, entry.value);
-    } else if (to_index(key) && value.starts_with(kOfKafka) && !value.contains('\n')) {
-      const bool bare = variable == value;  // it comes from the host's environment
-      add(parent(path), variable, std::string(bare ? kNoValue : value.substr(variable.size() + 1)));
-    } else if (scenario::is_of_servers(std::string(key))) {
-      out += fmt::format("{}={}\n", key, value);
-    } else if (value.contains('=') && !to_index(key)) {
-      out.append(value) += '\n';
-    }
-  }
-  return any ? std::optional(out) : std::nullopt;
-}
+struct Container {
+  std::vector<live::EnvironmentSetting> settings;
 
-// The configs of one file.
-Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
-  const std::optional<std::string> of_yaml =
-      text.contains(kOfKafka) ? lines_of_yaml(text) : std::nullopt;
+  // Tools and applications have such variables, too.
+  [[nodiscard]] bool is_server() const {
+    const auto of_servers = [](const auto& one) { return scenario::is_of_servers(one.name); };
+    return std::ranges::any_of(settings, of_servers) &&
+           !std::ranges::contains(settings, "bootstrap.servers", &live::EnvironmentSetting::name);
+  }
+};
+
+// Appends the configs of the one server among the containers. The first stands for what they share.
+Result<> add_variables(std::vector<Container> containers, std::string& out, Notes& notes) {
+  Container shared = std::exchange(containers.front(), {});
+  std::erase_if(containers, [](const Container& one) { return one.settings.empty(); });
+  if ((containers.size() > 1 || shared.is_server()) &&
+      std::erase_if(containers, [](const Container& one) { return !one.is_server(); }) > 0)
+    notes.add(Notes::Kind::kLeftOut, "KAFKA_* variables of containers that are no Kafka server");
+  containers.insert(containers.begin(), std::move(shared));
   std::set<std::string> ids;
-  Properties known;
-  int containers = 0;    // that have variables
-  bool counted = false;  // the present one
-  for (const std::string_view whole : lines_with_empty_ones(of_yaml ? *of_yaml : text)) {
-    const std::string_view line = without_blanks(whole);
-    if (line.starts_with(kNextContainer) || line.contains("docker run")) counted = false;
-    Properties variables = variables_in(line);
-    for (auto& [name, value] : variables) {
-      Notes of_others;
-      value = with_values(name, value, known, name.starts_with(kOfKafka) ? notes : of_others);
-      known[name] = value;
-    }
-    std::erase_if(variables, [](const auto& one) { return !one.first.starts_with(kOfKafka); });
-    if (variables.empty()) {
-      out.append(whole) += '\n';
-      continue;
-    }
-    if (!std::exchange(counted, true)) ++containers;
-    // A backslash of the shell must not join it to the line before.
-    if (out.ends_with("\\\n")) out.erase(out.size() - 2, 1);
-    for (const live::EnvironmentSetting& one : live::settings_in(variables)) {
+  for (const Container& container : containers) {
+    for (const live::EnvironmentSetting& one : container.settings) {
       if ((one.name == "node.id" || one.name == "broker.id") && one.value != "-1")
         ids.insert(one.value);
       if (!one.name.starts_with("logarium.")) out += one.name + '=' + one.value + '\n';
     }
-    if (ids.size() > 1 || containers > 1)
-      return Error{"it has KAFKA_* variables of several containers; give each server its own file"};
   }
+  if (ids.size() > 1 || containers.size() > 2)
+    return Error{"it has KAFKA_* variables of several containers; give each server its own file"};
   return Ok{};
+}
+
+// Appends the configs of one file. Variables override its other lines, and `--override` both.
+Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
+  const std::optional<std::string> of_yaml = lines_of_manifest(text, notes);
+  std::vector<Container> containers(1);
+  Properties known;
+  std::string overrides;
+  for (const std::string_view whole : lines_with_empty_ones(of_yaml ? *of_yaml : text)) {
+    const std::string_view line = without_blanks(whole);
+    if (line.starts_with(kNextContainer) || line.contains("docker run")) containers.emplace_back();
+    Assignments own = assignments_in(line);
+    for (auto& [name, value] : own.variables)
+      known[name] = value = with_values(name, value, known, notes);
+    for (const std::string& one : own.overrides) {
+      const std::string name = one.substr(0, one.find('='));
+      if (name != one)
+        overrides += name + with_values(name, one.substr(name.size()), known, notes) + '\n';
+    }
+    std::erase_if(own.variables, [](const auto& one) { return !one.first.starts_with(kOfKafka); });
+    containers.back().settings.append_range(live::settings_in(own.variables));
+    // A line that is left empty also ends one that a backslash of the shell continues.
+    const bool is_read = !own.variables.empty() || !own.overrides.empty() || line == kNextContainer;
+    out.append(is_read ? "" : whole) += '\n';
+  }
+  out += '\n';
+  const Result<> added = add_variables(std::move(containers), out, notes);
+  out += overrides;
+  return added;
 }
 
 }  // namespace
 
 Result<std::string> with_variables_as_configs(std::string_view text, Notes& notes) {
-  if (text.contains("KafkaConfig values:") || !text.contains(kOfKafka)) return std::string(text);
-  std::string out, file;
+  if (text.contains("KafkaConfig values:")) return std::string(text);
+  std::vector<std::string> files(1);
   for (const std::string_view line : lines_with_empty_ones(text)) {
-    if (!without_blanks(line).starts_with("==> ")) {
-      file.append(line) += '\n';
-      continue;
-    }
-    if (const Result<> added = add_configs(std::exchange(file, {}), out, notes); !added)
-      return added.error();
-    out.append(line) += '\n';
+    const bool title = without_blanks(line).starts_with("==> ");
+    (title ? files.emplace_back() : files.back()).append(line) += '\n';
+    if (title) files.emplace_back();
   }
-  if (const Result<> added = add_configs(file, out, notes); !added) return added.error();
+  std::string out;
+  for (const std::string& file : files) {
+    if (const Result<> added = add_configs(file, out, notes); !added) return added.error();
+  }
   return out;
 }
 

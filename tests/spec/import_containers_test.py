@@ -80,12 +80,34 @@ class Containers(unittest.TestCase):
     def test_values_that_the_file_lacks_are_named(self):
         self.cluster(MANIFEST)
         self.assertIn('no value in the file: log.retention.ms', self.notes)
-        for rack in '$ZONE', '$(ZONE)', '${ZONE}', '*alias_without_anchor':
+        for rack in '$ZONE', '$(ZONE)', '${ZONE}', '*no_anchor', '"`curl hush`"', '(v1:zone)':
             self.assertNotIn('per broker', self.cluster(
-                f'KAFKA_NODE_ID: 7\nKAFKA_BROKER_RACK: {rack}\n'))
+                f'$ cat it\nKAFKA_NODE_ID: 7\nKAFKA_BROKER_RACK: {rack}\n'))
             self.assertIn('left out: broker.rack', self.notes)
         self.cluster(COMPOSE.format(rack='${ZONE:-a}', voters=VOTERS))
         self.assertIn("placeholders' defaults: KAFKA_BROKER_RACK", self.notes)
+
+    def test_each_way_to_set_a_config(self):
+        variable, config = 'KAFKA_MIN_INSYNC_REPLICAS', 'min.insync.replicas'
+        pod = f'containers:\n- env:\n  - name: {variable}\n    value: "1"\n  command:\n'
+        service = f'services:\n  kafka:\n    environment:\n      {variable}: 3\n'
+        for text in (
+                f'$ docker run -e{variable}=3 \\\n  apache/kafka', f'ENV {variable}=3',
+                f'declare -x {variable}="3"', f'export {variable}=3; run',
+                f'$ docker inspect\n["{variable}=3","KAFKA_HEAP_OPTS=-Xmx1g"]',
+                f'env:\n- value: "3"\n  name: {variable}\n- value: "1"\n  name: OTHER\n',
+                f'extraEnvVars:\n- name: {variable}\n  value: "3"\n',
+                f'{pod}  - |\n    export {variable}=3\n    exec run\n',
+                f'{pod}  - start.sh --override {config}=3\n',
+                f'{pod}  - --override\n  - {config}=3\n',
+                pod.replace('"1"', '"3"') + f'---\ndata:\n  {variable}: "1"\n',
+                f'data:\n  server.properties: |\n    {config}=3\n'
+                '  producer.properties: |\n    compression.type=gzip\n',
+                f'{service}  zoo:\n    environment:\n      KAFKA_OPTS: -Dhush\n'
+                '  ui:\n    environment:\n      KAFKA_CLUSTERS_0_NAME: hush\n'
+                '  app:\n    environment:\n      KAFKA_BOOTSTRAP_SERVERS: hush:9092\n'
+                '      KAFKA_COMPRESSION_TYPE: gzip\n'):
+            self.assertEqual(self.cluster(text)['config'], {config: 3}, text)
 
     def test_two_pods_are_refused(self):
         pod = MANIFEST[MANIFEST.index('---'):]

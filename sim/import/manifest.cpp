@@ -1,0 +1,126 @@
+#include "sim/import/manifest.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <ranges>
+#include <utility>
+
+#include "engine/config/value_text.hpp"
+#include "sim/import/client_file.hpp"
+#include "sim/import/markup.hpp"
+#include "sim/scenario/config_names.hpp"
+
+namespace logarium::importer {
+namespace {
+
+std::string_view parent_of(std::string_view path) { return path.substr(0, path.rfind('/')); }
+
+// The path of the service or container that has this leaf; empty if it is in none.
+std::string_view container_at(std::string_view path) {
+  for (const std::string_view list : {"/services/", "/containers/", "/initContainers/"}) {
+    if (const std::size_t at = path.find(list); at != kNowhere)
+      return path.substr(0, path.find('/', at + list.size()));
+  }
+  const std::size_t at = path.rfind("/environment/");
+  return at == kNowhere ? "" : path.substr(0, at);
+}
+
+bool is_of_command(std::string_view path) {
+  return path.contains("/command") || path.contains("/args") || path.contains("/entrypoint");
+}
+
+std::string assignment(std::string_view name, std::string value) {
+  std::ranges::replace(value, '\n', ' ');
+  std::ranges::replace(value, '\'', '"');
+  return fmt::format("{}='{}'\n", name, without_blanks(value));
+}
+
+bool is_file_of_others(std::string_view key) {
+  constexpr std::array kOthers = {"producer", "consumer", "client", "admin",
+                                  "connect",  "log4j",    "zoo",    "mirror"};
+  return key.ends_with(".properties") &&
+         std::ranges::any_of(kOthers, [key](const char* word) { return key.contains(word); });
+}
+
+// What one leaf sets. `names`: the member "name" of each map that has one.
+std::string lines_of_leaf(const live::PropertyLine& leaf,
+                          const std::map<std::string_view, std::string_view>& names) {
+  const std::string_view path = leaf.name, key = path.substr(path.rfind('/') + 1);
+  const std::string_view value = leaf.value, variable = variable_at_start(value);
+  const std::size_t reference = path.find("/valueFrom/");
+  const auto name = names.find(reference == kNowhere ? parent_of(path) : path.substr(0, reference));
+  if (name != names.end() && (key == "value" || reference != kNowhere)) {
+    return name->second != variable_at_start(name->second)
+               ? ""
+               : assignment(name->second, std::string(reference == kNowhere ? value : kNoValue));
+  }
+  if (key.starts_with(kOfKafka) && key == variable_at_start(key))
+    return assignment(key, leaf.value);
+  if (scenario::is_of_servers(std::string(key))) return fmt::format("{}={}\n", key, value);
+  const bool in_list = to_index(key).has_value();
+  const bool in_command = is_of_command(path);
+  if (in_list && !in_command && value.starts_with(kOfKafka)) {
+    // Without a value it comes from the host's environment.
+    return assignment(
+        variable, std::string(variable == value ? kNoValue : value.substr(variable.size() + 1)));
+  }
+  if (in_list && !value.contains('\n') &&
+      scenario::is_of_servers(std::string(value.substr(0, value.find('=')))))
+    return fmt::format("--override {}", assignment(value.substr(0, value.find('=')),
+                                                   std::string(value.substr(value.find('=') + 1))));
+  if (!in_command && !in_list && value.contains('=')) return leaf.value + '\n';
+  std::string out;
+  for (const std::string_view line : split(value, "\n")) {
+    const bool sets = line.contains(kOfKafka) || line.contains("--override");
+    if (line.contains('=') && (sets || (in_command && value.contains('\n'))))
+      out.append(line) += '\n';
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string_view variable_at_start(std::string_view text) {
+  return text.substr(0, text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+                                               "abcdefghijklmnopqrstuvwxyz"));
+}
+
+std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes) {
+  if (!text.contains(kOfKafka) && !text.contains("--override") && !text.contains(".properties: |"))
+    return std::nullopt;
+  const Result<Entries> leaves = yaml_leaves(std::string(text));
+  if (!leaves || leaves.value().empty()) return std::nullopt;
+  std::map<std::string_view, std::string_view> names;
+  for (const live::PropertyLine& leaf : leaves.value()) {
+    if (leaf.name.ends_with("/name")) names[parent_of(leaf.name)] = leaf.value;
+  }
+  std::string shared;
+  std::map<std::string_view, std::pair<std::string, std::string>> containers;  // and commands
+  for (const live::PropertyLine& leaf : leaves.value()) {
+    const std::string_view path = leaf.name, container = container_at(path);
+    // Compose keeps anchors there.
+    if (path.substr(variable_at_start(path).size()).starts_with("/x-")) continue;
+    if (path.contains("/env_file") || path.contains("/envFrom/")) {
+      notes.add(
+          Notes::Kind::kLeftOut,
+          "variables from an env_file or envFrom that this file does not have; give those, too");
+    } else if (is_file_of_others(path.substr(path.rfind('/') + 1))) {
+      notes.add(Notes::Kind::kLeftOut, "properties files of clients and tools in a manifest");
+    } else if (const std::string lines = lines_of_leaf(leaf, names); !lines.empty()) {
+      if (container.empty()) {
+        shared += lines;
+      } else {
+        auto& [variables, commands] = containers[container];
+        (is_of_command(path) ? commands : variables) += lines;
+      }
+    }
+  }
+  for (const auto& [variables, commands] : std::views::values(containers))
+    shared += fmt::format("{}\n{}{}", kNextContainer, variables, commands);
+  return shared;
+}
+
+}  // namespace logarium::importer
