@@ -158,9 +158,8 @@ void Membership::send_sync(Context& c, CoordinatorLink& link,
   for (auto& [member, assignment] : assignments) {
     request->assignments.push_back({std::move(member), std::move(assignment)});
   }
-  link.send(
-      c, std::move(request), Cookie{Machine::kConsumer, cookies_.sync, 0, attempt_},
-      milliseconds(std::max(config_.client.request_timeout_ms, config_.max_poll_interval_ms)));
+  link.send(c, std::move(request), Cookie{Machine::kConsumer, cookies_.sync, 0, attempt_},
+            milliseconds(config_.client.request_timeout_ms));
 }
 
 void Membership::sync_answered(Context& c, CoordinatorLink& link, const rpc::Reply& reply) {

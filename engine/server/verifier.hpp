@@ -19,8 +19,8 @@ namespace logarium::server {
 
 class Verifier {
  public:
-  // Longer than a coordinator lets a request wait for its record.
-  static constexpr Duration kTimeout = seconds(10);
+  // Kafka's default of a broker's request.timeout.ms.
+  static constexpr Duration kTimeout = seconds(30);
   // A transaction's first batch often comes while the markers of the one before are written. These
   // are Kafka's defaults of add.partitions.to.txn.retry.backoff.ms and .max.ms.
   static constexpr Duration kRetryBackoff = milliseconds(20);
