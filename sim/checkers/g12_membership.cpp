@@ -463,7 +463,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const auto& regex = request.subscribed_topic_regex;
     const auto as_set = [](const auto& list) { return std::set(list.begin(), list.end()); };
     if ((!names || as_set(*names) == as_set(about.subscribed_topic_names)) &&
-        (!regex || *regex == about.subscribed_topic_regex.value_or("")))
+        (!regex || *regex == about.subscribed_topic_regex.value_or("")) &&
+        !about.classic_member_metadata)
       return;
     report(findings, e.at,
            {fmt::format("group {} accepted a heartbeat and ignored its subscription",

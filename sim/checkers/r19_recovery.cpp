@@ -83,13 +83,20 @@ class Recovery final : public CheckerOf<Recovery> {
   }
 
  private:
-  // The segment with the last synced record.
+  // The segment with the last synced record, and those that were rolled just before it.
   static void check_synced(const ServerStep& step, const log::Log& log, Findings& findings) {
+    constexpr std::size_t kRolledMax = 2;
     const PartitionRef ref = log.identity().partition;
-    if (!log.ready() ||
-        log.synced_end() <= std::max(log.log_start(), step.state.find(ref)->compacted_below))
-      return;
-    const std::size_t at = log.segments().find(log.synced_end() - 1);
+    const Offset start = std::max(log.log_start(), step.state.find(ref)->compacted_below);
+    if (!log.ready() || log.synced_end() <= start) return;
+    const std::size_t last = log.segments().find(log.synced_end() - 1);
+    const std::size_t first =
+        std::max(log.segments().find(start), last - std::min(last, kRolledMax));
+    for (std::size_t at = first; at <= last; ++at) check_synced(step, log, at, findings);
+  }
+  static void check_synced(const ServerStep& step, const log::Log& log, std::size_t at,
+                           Findings& findings) {
+    const PartitionRef ref = log.identity().partition;
     const log::Segment& segment = log.segments()[at];
     const world::FileSystem& files = step.world.files(step.at.node);
     const std::string path =

@@ -8,7 +8,9 @@ from pathlib import Path
 CHAOS = Path(__file__).resolve().parents[2] / 'scenarios' / 'chaos'
 # The long scenarios have most kinds of fault already.
 LONG = ('beyond-budget', 'chaos', 'combined', 'groups', 'secured', 'transactions', 'zookeeper')
-BASES = [one for one in sorted(CHAOS.glob('*.json')) if one.stem not in LONG]
+# Another base would give each number another scenario, also those that tests and the manual name.
+UNMIXED = (*LONG, 'late-syncs')
+BASES = [one for one in sorted(CHAOS.glob('*.json')) if one.stem not in UNMIXED]
 BROKER, CLIENT = 'random(broker)', 'random(clients)'
 ADDITIONS = {}
 
