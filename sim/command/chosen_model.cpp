@@ -32,6 +32,7 @@ void print_notices(std::string_view verb, const std::vector<const scenario::Mode
 
 bool note_redrawn(std::string_view verb, const std::string& subject, const scenario::Model& model,
                   std::uint64_t seed) {
+  if (model.sites != nullptr) return false;
   const std::vector<std::string> notes = scenario::resolve(model, seed).model.partial_settings;
   if (notes.size() == model.partial_settings.size()) return false;
   complain(fmt::format("{}: note: {}, seed {}: {}; so it may differ in those configs, too", verb,

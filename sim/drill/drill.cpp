@@ -213,8 +213,17 @@ bool has_full_effect(const Trial& trial) {
 
 // Repeats the tests of fixes that showed no gain in a shorter failure.
 void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings& findings) {
-  const auto length = [&drill](std::size_t failure) {
-    return length_to_show_gain(drill.steady, std::ssize(drill.failures[failure].without_power));
+  const bool has_copier = std::ranges::contains(drill.steady.clients, scenario::ClientKind::kCopier,
+                                                &scenario::Client::kind);
+  const auto length = [&](std::size_t index) {
+    const Failure& failure = drill.failures[index];
+    // A copier has nothing to commit while the producers of its input wait.
+    const auto row = std::ranges::find(findings.rows, index, &Findings::Row::failure);
+    const Duration idle = milliseconds(row->measured.all.writes_ms);
+    return length_to_show_gain(drill.steady, std::ssize(failure.without_power)) +
+           (has_copier && idle * 2 > failure.lasts && idle < failure.lasts
+                ? seconds(idle.whole_ms() / 1000)
+                : Duration{});
   };
   std::vector<DrillJob> jobs;
   std::map<std::size_t, std::size_t> job_before;  // by failure; the run with the fixes follows it

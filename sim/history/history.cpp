@@ -413,6 +413,16 @@ void History::abandoned(ReaderId reader, PartitionRef ref, const Range& range) {
   partition_at(ref).readings[reader].deliveries.abandon(range);
 }
 
+void History::given_back(ReaderId reader, PartitionRef ref, const Range& range, Instant now) {
+  Partition& partition = partition_at(ref);
+  Reading& reading = partition.readings[reader];
+  if (reading.last_position > range.from || reading.furthest != range.next ||
+      reading.deliveries.at(range).first != Deliveries::State::kAbandoned)
+    return;
+  reading.next = std::min(reading.next, range.from);
+  begin_wait(ref, partition, reading, now);
+}
+
 void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];

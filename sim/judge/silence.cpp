@@ -252,6 +252,7 @@ struct Unread {
   bool began = false;                // it had found its place there
   bool no_position = false;          // auto.offset.reset=none keeps it from finding one
   bool stopped = false;              // after a fatal error of its group
+  bool runs = false;                 // any member, at the end
   bool uncommitted = false;          // all that it has not read is aborted or in open transactions
 };
 
@@ -290,6 +291,7 @@ Unread unread_by(const Run& run, const Group& group) {
     out.heard = out.heard || history->read() + history->corrupt() > 0;
     const auto* member =
         dynamic_cast<const workload::GroupConsumerApplication*>(run.world().application(node));
+    out.runs |= run.suite().state().node(node).up;
     out.stopped |= member != nullptr && member->group_error() != protocol::ErrorCode::kNone;
     for (const PartitionState* partition : wanted_by(run, node)) {
       const auto reader = std::find_if(partition->readers.begin(), partition->readers.end(),
@@ -368,6 +370,7 @@ Silence silence_of(const Run& run, const Impact& impact) {
           : unread.uncommitted          ? "they are aborted, or behind an open transaction"
           : unread.began                ? "no broker delivered any"
           : unread.stopped              ? "a fatal error has stopped a member"
+          : !unread.runs                ? "it is not running"
           : group.client->group.empty() ? "no broker returned their start offset"
                                         : "its group assigned it to no member";
       silent.push_back({fmt::format("{} read nothing, although {} has records",

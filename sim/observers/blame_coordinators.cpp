@@ -260,6 +260,8 @@ std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
     const world::Obstacle link = from == to ? world::Obstacle::kNone : obstacle(*from, *to);
     if (link == world::Obstacle::kPartition || link == world::Obstacle::kRetransmission)
       return Cause{.why = Why::kMarkersCutOff, .node = to, .peer = from};
+    if (link == world::Obstacle::kDeadConnection && !trouble)
+      return Cause{.why = Why::kMarkersDropped, .node = to, .peer = from};
     if (trouble) return trouble;
   }
   return std::nullopt;
@@ -276,6 +278,10 @@ std::optional<Cause> Blame::unverified(const Request& request,
   if (auto cause = leader ? cannot_connect(*leader, *coordinator) : std::nullopt) return cause;
   if (leader && leader != coordinator &&
       obstacle(*leader, *coordinator) != world::Obstacle::kNone) {
+    // The same link may hold up the markers of the transaction before.
+    if (const auto markers = failing_markers(transactional_id);
+        markers && markers->why == Why::kMarkersDropped)
+      return markers;
     const Cause own{Why::kUnverified, leader};
     return not_replaced(request, *state, own).value_or(own);
   }
@@ -339,6 +345,16 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     cause.detail = "another producer with this id begins a new transaction after each abort";
   if (made.last_error() == ErrorCode::kNone && !timed_out)
     return loops && cause.why != Why::kRefused ? Cause{Why::kCrashLoop, producer} : cause;
+  // Its last transaction has failed, and now it cannot get a new epoch from a former coordinator.
+  if (const PartitionState* log = home(txn::kStateTopic, made.transactional_id());
+      log != nullptr && !timed_out && scene_.world.now() - log->changed > history::kStall) {
+    for (const NodeId former : log->replicas) {
+      const Cause stale = with_cut({Why::kFormerLeader}, stale_broker(producer, log, former));
+      if (stale.peer && scene_.world.node_id(*stale.peer) == former &&
+          (cause.error == ErrorCode::kCoordinatorNotAvailable || cause.node == stale.peer))
+        return {.why = stale.why, .node = stale.peer, .via = log->ref, .peer = stale.peer};
+    }
+  }
   // Its calls time out because of this error.
   if (cause.why == Why::kRefused && made.last_error() == ErrorCode::kRequestTimedOut &&
       (!timed_out || clues_.injected_errors.contains({producer, cause.error})))

@@ -259,7 +259,10 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
   if (cause.why == Why::kUnknown) return std::nullopt;
   if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
   // The end of its session may come first.
-  if (cause.advice.setting == "request.timeout.ms") cause.advice = {.within_request_timeout = true};
+  const bool in_group = is_still_member(scene_, reader, member, scene_.world.now()).value_or(false);
+  if (cause.advice.setting == "request.timeout.ms" &&
+      (cause.why != Why::kDeadConnection || (in_group && reader.clients.size() > 1)))
+    cause.advice = {.within_request_timeout = true};
   if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
   return cause;
 }

@@ -399,10 +399,15 @@ Cause Blame::of_lookup(const Request& request) const {
       request.partition ? leader_of(*request.partition) : std::nullopt;
   const std::optional<NodeIndex> asked =
       blocker.asked ? scene_.state.server_index(*blocker.asked) : std::nullopt;
+  const auto with_timeout = [&](Cause cause) {
+    if (cause.why == Why::kDeadConnection && request.config != nullptr)
+      cause.advice = request_timeout(request);
+    return cause;
+  };
   if (std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt) {
     if (!blocker.connects_again || cause->why != Why::kSilentBroker || asked == needed ||
         scene_.world.paused(*asked) || request.config == nullptr)
-      return *cause;
+      return with_timeout(*cause);
     return {Why::kStaleConnect, asked,
             shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
                     request.config->socket_connection_setup_timeout_max_ms, 1000)};
@@ -411,7 +416,7 @@ Cause Blame::of_lookup(const Request& request) const {
   // It is connecting, or asks a bootstrap address.
   if (!asked && (blocker.asked || !reaches_any(request.client))) {
     for (const NodeIndex any : scene_.driver.roster().brokers) {
-      if (auto cause = silent(request.client, any)) return *cause;
+      if (auto cause = silent(request.client, any)) return with_timeout(*cause);
     }
   }
   if (const auto refusal = clues_.refusals.find(request.client);

@@ -147,7 +147,7 @@ void CauseLog::on_message(const world::EventView& event, const Message& message)
   const bool usual = *error == ErrorCode::kNone || *error == ErrorCode::kMemberIdRequired ||
                      *error == ErrorCode::kRebalanceInProgress ||
                      *error == ErrorCode::kUnknownMemberId;
-  if (!usual) {
+  if (!usual || injected_.contains({event.origin.event, static_cast<std::int16_t>(api)})) {
     Clues::Refusal& refusal = clues_.refusals[client];
     if (refusal.api != api) refusal = {api};
     refusal.error = *error;
@@ -199,7 +199,10 @@ void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, NodeIndex 
   std::vector<Phase>& phases = seen_.get(party).value;
   for (std::size_t i = phases.size(); i-- > 0 && phases[i].to >= last;) {
     const Phase whole = phases[i];
-    if (whole.cause.why != Why::kRefused && whole.cause.why != Why::kDenied) continue;
+    // A later error, such as that of a lookup, has kept it from committing.
+    if ((whole.cause.why != Why::kRefused && whole.cause.why != Why::kDenied) ||
+        (whole.cause.error != error && !config->enable_auto_commit))
+      continue;
     phases[i].from = std::max(whole.from, last);
     phases[i].cause = {Why::kNextCommit, {}, advice, whole.cause.error};
     if (whole.from < last)

@@ -137,7 +137,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
     const workload::GroupHistory* member = application->group_history();
     if (member != nullptr && member->abandoned().size() > client.abandoned) {
       client.abandoned = member->abandoned().size();
-      abandon_poll(*application, client);
+      abandon_poll(scene, *application, client);
     }
     for (const Note& note : event.effects->notes) on_reader_note(scene, event.node, note, client);
     if (member != nullptr) follow_commits(scene, event, client);

@@ -1,5 +1,6 @@
 // ClientFeed: what simulated consumers poll and commit.
 #include <algorithm>
+#include <map>
 #include <string>
 #include <typeinfo>
 
@@ -14,6 +15,16 @@
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
+namespace {
+
+// Null if the reader's group has nothing for the partition.
+const checkers::GroupPartition* stored_by(const Scene& scene, const history::Reader& reader,
+                                          PartitionRef ref) {
+  const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
+  return group == nullptr ? nullptr : group->find(ref);
+}
+
+}  // namespace
 
 void ClientFeed::on_command(const Scene& scene, const Command& command, history::ReaderId reader) {
   const client::CommandKind kind = static_cast<const client::ClientCommand&>(command).kind;
@@ -38,15 +49,24 @@ void ClientFeed::on_command(const Scene& scene, const Command& command, history:
 
 // A copier has processed the records whose outputs it has sent, and commits no others unless it
 // commits first.
-void ClientFeed::abandon_poll(const workload::Application& member, Client& client) {
+void ClientFeed::abandon_poll(const Scene& scene, const workload::Application& member,
+                              Client& client) {
   const workload::CopyHistory* copier = member.copy_history();
   if (copier != nullptr && copier->guarantee != workload::Guarantee::kAtMostOnce) return;
   auto processed = static_cast<std::int64_t>(client.begun - client.begun_before_poll);
+  std::map<PartitionRef, history::Range> unprocessed;
   for (auto& [ref, range] : std::exchange(client.last_poll, {})) {
     const std::int64_t done = std::min(processed, range.next - range.from);
     processed -= done;
     range.from += done;
-    if (range.from < range.next) history_.abandoned(*client.reader, ref, range);
+    if (range.from == range.next) continue;
+    history_.abandoned(*client.reader, ref, range);
+    unprocessed.try_emplace(ref, range).first->second.next = range.next;
+  }
+  for (const auto& [ref, range] : unprocessed) {
+    const checkers::GroupPartition* own = stored_by(scene, history_.readers()[*client.reader], ref);
+    if (own == nullptr || own->committed() <= range.from)
+      history_.given_back(*client.reader, ref, range, scene.world.now());
   }
 }
 
@@ -151,8 +171,7 @@ void ClientFeed::forget_lost_positions(const Scene& scene) {
     for (const auto& [id, reading] : partition.readings) {
       const history::Reader& reader = history_.readers()[id];
       if (!reader.joins || std::ranges::any_of(reader.clients, is_real)) continue;
-      const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
-      const checkers::GroupPartition* own = group == nullptr ? nullptr : group->find(ref);
+      const checkers::GroupPartition* own = stored_by(scene, reader, ref);
       if (own != nullptr && own->owners.empty())
         history_.give_up_lost_position(id, ref, own->committed());
     }

@@ -56,6 +56,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "no TLS handshake took place while it lasted";
     case IdleFault::Kind::kNoThrottling:
       return "nothing was throttled";
+    case IdleFault::Kind::kFixedInput:
+      return "a copier keeps its input topic";
     case IdleFault::Kind::kNoDelay:
       return "it adds no delay";
     case IdleFault::Kind::kNoLogin:

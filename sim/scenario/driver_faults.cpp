@@ -25,6 +25,18 @@ bool subscribes_to(const world::World& world, NodeIndex node,
   return member != nullptr && std::ranges::is_permutation(member->topics(), topics);
 }
 
+// Sets the reason in `hit` if a `subscribe` names nobody who could follow it.
+bool has_only_copiers(const Action& action, Hit& hit, const world::World& world) {
+  const auto is_copier = [&world](NodeIndex node) {
+    return world.application(node) != nullptr && world.application(node)->copy_history() != nullptr;
+  };
+  if (action.as<faults::Subscribe>() == nullptr || hit.nodes.empty() ||
+      !std::ranges::all_of(hit.nodes, is_copier))
+    return false;
+  hit.why_not = Idle::kFixedInput;
+  return true;
+}
+
 bool is_needless(const Action& action, const Hit& hit, const world::World& world,
                  const Watch& watch) {
   if (const auto* subscribe = action.as<faults::Subscribe>()) {
@@ -170,7 +182,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   Hit hit;
   Injector injector(*this, world, index, hit);
-  if (!injector.aim()) {
+  if (!injector.aim() || has_only_copiers(fault.action, hit, world)) {
     ++outcome.not_applied;
     outcome.why_not.insert(hit.why_not);
     return;

@@ -25,6 +25,7 @@ enum class Idle : std::uint8_t {
   kUnconfirmed,
   kTooLate,
   kNoThrottling,
+  kFixedInput,
 };
 
 }  // namespace logarium::scenario

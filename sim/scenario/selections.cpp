@@ -137,9 +137,35 @@ ApiRoute route_of(protocol::ApiKey key, const Model& model) {
   }
 }
 
+// Whether the targets name only simulated clients of this kind.
+bool are_only(ClientKind kind, const std::vector<std::string>& targets, const Model& model) {
+  const std::vector<ClientNode> nodes = client_nodes(model);
+  return !targets.empty() && std::ranges::all_of(targets, [&](const std::string& text) {
+    const Target target = parse_target(text).target.value_or(Target{});
+    const auto node = std::ranges::find(nodes, target.name, &ClientNode::name);
+    return target.kind == TargetKind::kClient && node != nodes.end() &&
+           model.clients[node->client].kind == kind;
+  });
+}
+
+// Of the nodes alone, whatever their messages.
+std::string_view never_meet(const Model& model, const Action& action) {
+  const unsigned from = kinds_of(action->from).some, to = kinds_of(action->receivers()).some;
+  if (action.descriptor().layer == faults::Layer::kDisk && to == kClientNodes)
+    return "clients have no disk";
+  if (!action.descriptor().is_link() || from == 0 || to == 0) return {};
+  if ((from | to) == kClientNodes) return "clients do not connect to each other";
+  const bool separate =
+      model.cluster.roles != RolesKind::kCombined && !model.cluster.has_zookeeper();
+  return separate && (from | to) == (kClientNodes | kControllerNodes) && (from & to) == 0
+             ? "clients do not connect to controllers"
+             : "";
+}
+
 }  // namespace
 
 std::string never_matches(const Model& model, const Action& action) {
+  if (const std::string_view why = never_meet(model, action); !why.empty()) return std::string(why);
   const auto* selection = action.as<faults::MessageSelection>();
   const protocol::ApiEntry* api =
       selection == nullptr ? nullptr : protocol::find_api(selection->api);
@@ -150,6 +176,11 @@ std::string never_matches(const Model& model, const Action& action) {
                        api->name);
   }
   if (route.senders == 0) return fmt::format("no client of the scenario sends {}", api->name);
+  if (api->key == protocol::ApiKey::kProduce &&
+      are_only(ClientKind::kConsumer, action->from, model))
+    return "a consumer sends no Produce";
+  if (api->key == protocol::ApiKey::kFetch && are_only(ClientKind::kProducer, action->from, model))
+    return "a producer sends no Fetch";
   const NodeKinds from = kinds_of(action->from), to = kinds_of(action->receivers());
   // On a link, a side that is left out is all other nodes.
   const bool link = action.descriptor().is_link();

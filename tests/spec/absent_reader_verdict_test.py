@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Records that are removed while their reader is away for good. Finds the program in $LOGARIUM."""
+"""What becomes of records while their reader is away. Finds the program in $LOGARIUM."""
 
 import unittest
 
 from long_faults_verdict_test import fault
-from verdict_test import Case, member, producer, reader_in, run
+from verdict_test import Case, copier, member, producer, reader_in, run
 
 CLUSTER = {'config': {'log.retention.check.interval.ms': '1s', 'log.initial.task.delay.ms': '1s',
                       'log.cleaner.backoff.ms': '1s'}}
@@ -56,6 +56,28 @@ class Tombstones(Case):
         self.assertGreater(returns, 10)
         self.assertEqual(self.missed(LEAVE | {'at': '15s'}), returns)
         self.assertEqual(self.missed(LEAVE | {'at': '15s'}, '1h'), 0)
+
+
+class Unprocessed(Case):
+    def test_the_last_poll_of_a_dead_member_waits_unless_it_was_committed(self):
+        for commit, least, most in ('after processing', 100, 104), ('before processing', 0, 0):
+            reader = member(commit=commit, processing={'per poll': '5s'}, start='1s')
+            result = run(clients=[producer(records=10), reader], phases=[{'chaos': '120s'}],
+                         faults=[fault(6, 'crash', 'members(g)', 100)])
+            self.assertTrue(least <= result['counts']['seconds without reads'] <= most, result)
+
+
+class NeverThere(Case):
+    def test_a_member_that_left_at_once_is_not_blamed_on_its_group(self):
+        result = run(clients=[producer(records=10), member(), member(name='other', group='h')],
+                     faults=[LEAVE | {'at': '0s'}], duration='30s')
+        self.assertIn('has records: it is not running', str(result['remarks']))
+
+    def test_a_copier_follows_no_subscribe(self):
+        result = run(topics=[{'name': name} for name in ('in', 'out', 'u')], duration='30s',
+                     clients=[producer('in', records=10), copier()],
+                     faults=[{'at': '8s', 'subscribe': {'target': 'members(app)', 'topics': 'u'}}])
+        self.assertIn('a copier keeps its input topic', str(result['faults_without_effect']))
 
 
 class OwnAssignment(Case):

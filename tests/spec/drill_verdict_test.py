@@ -300,6 +300,18 @@ class Drill(Case):
         (risk,) = result['topics_at_risk']
         self.assertEqual((risk['advice'], risk['test']['helps']), ('replication factor 4', True))
 
+    def test_the_time_in_which_a_copier_has_no_input_extends_a_test(self):
+        config = {'offsets.topic.num.partitions': 2, 'min.insync.replicas': 2,
+                  'transaction.state.log.num.partitions': 2}
+        text = report('rack', '--for', '120s', clients=[
+            producer('in', rate='10/s', keys={'uniform': [0, 999]}), copier(group='c')], cluster={
+                'brokers': 4, 'racks': ['a', 'b'], 'controller racks': ['a', 'b', 'c'],
+                'config': config}, topics=[
+                    {'name': 'in', 'assignment': [[1, 2, 3, 4]]},
+                    {'name': 'out', 'assignment': [[2, 1, 3, 4]]},
+                    {'name': 'idle', 'assignment': [[1]]}])
+        self.assertRegex(text, r'tested \(rack a lost, extended to 2\d\d.0 s\): __transaction_st')
+
     def test_a_failure_that_is_too_short_to_show_a_gain_is_extended(self):
         """With the fix a client still waits for request.timeout.ms if the lost broker led."""
         cluster = {'racks': ['a', 'b', 'c'],

@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Waits after one lost or refused request of a group or a transaction. Their lengths are those of
+Apache Kafka's timeouts. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import Case, call, copier, member, producer, run
+
+TOPICS = [{'name': 't', 'assignment': [[1, 2, 3]]},
+          {'name': '__transaction_state', 'assignment': [[2, 3, 1]]}]
+TRANSACTIONAL = producer(rate='20/s', **{'transaction duration': '500ms'})
+
+
+def lost(at, api, messages='response'):
+    return {'at': at, 'filter': {'api': api, 'messages': messages, 'silent': True, 'count': 1}}
+
+
+def longest(kind, *faults, topics=TOPICS, **scenario):
+    return run(topics=topics, faults=faults, duration='110s', **scenario)['availability'][kind][0]
+
+
+class Transactions(Case):
+    def test_a_leader_waits_30_s_for_a_verification(self):
+        wait = longest('without_commits', lost('10s', 'AddPartitionsToTxn'),
+                       clients=[TRANSACTIONAL])
+        self.assertAlmostEqual(wait['total_s'], 30, delta=1)
+        self.assertIn('to verify the partition', wait['causes'][0]['text'])
+
+    def test_a_lost_marker_is_no_verification(self):
+        wait = longest('without_commits', lost('10s', 'WriteTxnMarkers', 'request'),
+                       clients=[TRANSACTIONAL])
+        self.assertAlmostEqual(wait['total_s'], 30, delta=1)
+        self.assertEqual(wait['causes'][0]['why'], 'markers not written')
+
+    def test_a_former_coordinator_is_named_and_not_the_error_before(self):
+        topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
+            ('in', [1, 2, 3]), ('out', [2, 1]), ('__consumer_offsets', [2, 1]),
+            ('__transaction_state', [3, 1, 2]))]
+        wait = longest('without_commits',
+                       fault(12, 'cut', {'from': 'controllers', 'to': 'broker(3)'}, 55),
+                       topics=topics, seed=5,
+                       clients=[producer('in', rate='20/s'),
+                                copier(processing={'per poll': '200ms'})])
+        self.assertGreater(wait['total_s'], 45)
+        self.assertIn('still asks broker-3', wait['causes'][0]['text'])
+
+
+class Groups(Case):
+    def test_sync_group_ends_with_the_request_timeout(self):
+        reader = member(config={'heartbeat.interval.ms': '20s', 'session.timeout.ms': '60s'})
+        wait = longest('without_reads', lost('0s', 'SyncGroup'),
+                       clients=[producer(rate='20/s'), reader])
+        self.assertAlmostEqual(wait['total_s'], 30, delta=1)
+        self.assertEqual(wait['setting'], 'request.timeout.ms')
+
+    def test_an_injected_error_is_no_usual_rebalance(self):
+        error = {'api': 'SyncGroup', 'error': 'REBALANCE_IN_PROGRESS'}
+        wait = longest('without_reads', fault(10, 'error code', error, 40),
+                       {'at': '11s', 'join': 'g'}, clients=[producer(rate='20/s'), member(count=2)])
+        self.assertIn('requests fail with REBALANCE_IN_PROGRESS', wait['causes'][0]['text'])
+        self.assertNotIn('setting', wait['causes'][0])
+
+    def test_a_commit_that_finds_no_coordinator_does_not_wait_for_the_next_one(self):
+        error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
+        wait = longest('without_offset_commits', fault(10, 'error code', error, 30),
+                       {'at': '11s', 'move coordinator': 'g'},
+                       clients=[producer(rate='20/s'), member(commit='after processing')])
+        self.assertEqual(wait['causes'][0]['text'], 'requests fail with COORDINATOR_NOT_AVAILABLE')
+
+
+class Validation(Case):
+    def test_selections_that_no_message_fits(self):
+        writer, reader = 'client(producer-1)', 'client(consumer-1)'
+        for kind, arguments, noted in (
+                ('filter', {'api': 'Produce', 'from': reader}, True),
+                ('filter', {'api': 'Produce', 'from': writer}, False),
+                ('filter', {'api': 'Fetch', 'from': writer}, True),
+                ('filter', {'api': 'Fetch', 'from': [writer, reader]}, False),
+                ('cut', {'from': writer, 'to': reader}, True),
+                ('cut', {'from': 'clients', 'to': 'controllers'}, True),
+                ('cut', {'from': 'clients', 'to': 'servers'}, False),
+                ('disk slow', {'target': reader, 'by': '1s'}, True),
+                ('disk slow', {'target': 'all', 'by': '1s'}, False)):
+            done = call(['scenario', 'validate'], {'clients': [producer(), member()],
+                                                   'faults': [fault(5, kind, arguments, 5)]})
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual('can never match' in done.stdout + done.stderr, noted, arguments)
+
+
+if __name__ == '__main__':
+    unittest.main()
