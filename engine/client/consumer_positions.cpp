@@ -129,6 +129,12 @@ void Consumer::check_leader(Context& c, std::uint32_t slot) {
     return;
   }
   p.preferred.reset();
+  // The former leader may never answer.
+  if (p.state == State::kValidate && p.asking && p.asked != info->leader) {
+    for (Question& one : questions_)
+      std::erase_if(one.about, [slot](const Question::About& about) { return about.slot == slot; });
+    p.asking = false;
+  }
   // The old leader's error, and the backoff after it, do not apply to the new one.
   if (p.state == State::kFetching) p.last_error = ErrorCode::kNone;
   if (p.state == State::kFetching && p.retry_at > c.now()) {

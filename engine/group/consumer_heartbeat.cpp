@@ -137,7 +137,7 @@ void ConsumerGroup::heartbeat(const Scene& scene, const Call& call,
   if (request.member_epoch < 0) return leave(scene, call, request);
   const auto known = members_.find(request.member_id);
   const bool rests = known != members_.end() && has_arrived(known->second) &&
-                     epoch_ == target_epoch_ && !topics_changed_;
+                     epoch_ == target_epoch_ && !topics_changed_ && !known->second.is_classic();
   std::optional<PartitionSet> owned;
   if (request.topic_partitions) owned = to_set(*request.topic_partitions);
   // Most heartbeats: nothing is new on either side.

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/mark.hpp"
+#include "engine/metadata/partition.hpp"
 #include "engine/protocol/messages/write_txn_markers.hpp"
 #include "engine/replica/produces.hpp"
 
@@ -16,9 +17,9 @@ namespace {
 // KIP-890: from here on clients know TRANSACTION_ABORTABLE, and leave adding to the leader.
 constexpr std::int16_t kAbortableProduceVersion = 11;
 constexpr std::int16_t kJoiningProduceVersion = 12;
-// WriteTxnMarkers has no timeout of its own. A partition that cannot commit must not keep the
-// answer for all others back until the coordinator has given up on it.
-constexpr Duration kMarkerTimeout = seconds(5);
+// WriteTxnMarkers has no timeout of its own. These are Kafka's defaults of a broker's
+// request.timeout.ms, and of offsets.commit.timeout.ms for markers of __consumer_offsets.
+constexpr Duration kMarkerTimeout = seconds(30), kOffsetsMarkerTimeout = seconds(5);
 
 // What a producer is told of its coordinator's error.
 ErrorCode for_producer(ErrorCode error, std::int16_t version) {
@@ -138,6 +139,7 @@ void Produces::write_markers(Env& env, const rpc::Request& request) {
   operation.acks = kAcksAll;
   operation.asked = request.body;
   auto& answers = operation.response.responses.emplace_back().partition_responses;
+  Duration timeout = kOffsetsMarkerTimeout;
   for (const auto& asked : protocol::as<protocol::WriteTxnMarkersRequest>(request.body).markers) {
     const log::NewMarker marker{.producer = ProducerId(asked.producer_id),
                                 .epoch = ProducerEpoch(asked.producer_epoch),
@@ -146,6 +148,7 @@ void Produces::write_markers(Env& env, const rpc::Request& request) {
     const auto type =
         asked.transaction_result ? protocol::ControlType::kCommit : protocol::ControlType::kAbort;
     for (const auto& topic : asked.topics) {
+      if (!metadata::is_internal(topic.name)) timeout = kMarkerTimeout;
       for (const std::int32_t index : topic.partition_indexes) {
         const Located place = locate(env, topic.name, kZeroUuid, PartitionIndex(index));
         Part part{.partition_at = static_cast<std::uint32_t>(answers.size()),
@@ -159,7 +162,7 @@ void Produces::write_markers(Env& env, const rpc::Request& request) {
       }
     }
   }
-  start(env, std::move(operation), kMarkerTimeout);
+  start(env, std::move(operation), timeout);
 }
 
 ErrorCode Produces::append_marker(Env& env, const log::NewMarker& marker,

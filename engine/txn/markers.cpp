@@ -33,7 +33,14 @@ void add_marker(protocol::WriteTxnMarkersRequest& request, const Markers::Decisi
 
 void Markers::metadata_applied(StepContext& step, metadata::ImageRef image) {
   image_ = std::move(image);
-  for (const auto& [broker, markers] : std::exchange(queued_, {})) route(step, markers);
+  // As in Kafka, markers stay behind a request in flight, also if their partition has a new leader.
+  for (auto& [broker, markers] : std::exchange(queued_, {})) {
+    if (in_flight_.contains(broker)) {
+      queued_[broker].merge(markers);
+    } else {
+      route(step, markers);
+    }
+  }
 }
 
 void Markers::send(StepContext& step, Decision decision, const Partitions& partitions) {
@@ -111,6 +118,7 @@ void Markers::answered(StepContext& step, NodeId broker, const MessageRef& respo
   MARK_IF(!sent.empty(), "txn: a marker is sent again");
   for (const auto& marker : sent) delay(step, marker);
   in_flight_.erase(broker);
+  if (const auto behind = queued_.extract(broker)) route(step, behind.mapped());
 }
 
 std::optional<Markers::Delivered> Markers::next_delivered() {

@@ -46,6 +46,43 @@ class Transactions(Case):
         self.assertIn('still asks broker-3', wait['causes'][0]['text'])
 
 
+class Markers(Case):
+    """Two transactions of one coordinator end at 24 s and 26 s, in partitions of one leader."""
+
+    def stalls(self, trouble, replicas_of_b):
+        topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
+            ('a', [4, 2, 3]), ('b', replicas_of_b), ('__transaction_state', [1, 2]))]
+        config = {'isolation.level': 'read_committed', 'request.timeout.ms': '2s'}
+        clients = [one for name, length in (('a', '4s'), ('b', '6s')) for one in (
+            producer(name, rate='0.1/s', **{'transaction duration': length}),
+            {'consumer': {'assign': name, 'config': config}})]
+        result = run(cluster={'brokers': 4}, topics=topics, clients=clients, faults=[trouble],
+                     phases=[{'chaos': '70s'}], duration='150s')
+        waits = result['availability']['without_reads']
+        return {one['topic']: one['stretches'][1]['to_s'] - result['ready_s'] for one in waits}
+
+    def test_queued_ones_wait_for_the_request_to_a_dead_leader(self):
+        ends = self.stalls({'at': '22s', 'power loss': 'broker(4)'}, [4, 2, 3])
+        self.assertAlmostEqual(ends['a'], 54, delta=1)
+        self.assertAlmostEqual(ends['b'], 54, delta=1)
+
+    def test_they_wait_for_a_silent_follower_of_another_partition(self):
+        ends = self.stalls(fault(22, 'cut', {'from': 'broker(3)', 'to': 'broker(4)'}, 45), [4, 2])
+        self.assertAlmostEqual(ends['b'], 54, delta=2)
+
+
+class Consumers(Case):
+    def test_a_position_is_validated_at_the_newest_leader(self):
+        late = {'from': 'clients', 'to': 'broker(2)', 'api': 'OffsetForLeaderEpoch',
+                'messages': 'request', 'by': '40s'}
+        moves = [{'at': at, 'move leader': {'partition': 't-0', 'to': to}}
+                 for at, to in (('5s', 'broker(2)'), ('7s', 'broker(3)'))]
+        reader = {'consumer': {'assign': 't', 'config': {'metadata.max.age.ms': '1s'}}}
+        waits = run(topics=TOPICS, faults=[fault(4, 'latency', late, 45), *moves], duration='80s',
+                    clients=[producer(rate='20/s'), reader])['availability']['without_reads']
+        self.assertLess(max((one['total_s'] for one in waits), default=0), 3.5)
+
+
 class Groups(Case):
     def test_sync_group_ends_with_the_request_timeout(self):
         reader = member(config={'heartbeat.interval.ms': '20s', 'session.timeout.ms': '60s'})
