@@ -10,6 +10,7 @@
 
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/value_text.hpp"
+#include "sim/import/client_file.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/markup.hpp"
 #include "sim/import/pasted.hpp"
@@ -107,6 +108,8 @@ std::vector<Entries> joined_files(std::string_view text) {
 // Whether the line continues the list of addresses in `entry`.
 bool continues_addresses(std::string_view entry, std::string_view line) {
   constexpr std::string_view kDigits = "0123456789";
+  constexpr std::size_t kListBytesMax = 8192;
+  if (entry.size() > kListBytesMax) return false;
   const std::string_view name = without_blanks(entry.substr(0, entry.find('=')));
   const auto names_addresses = [name](std::string_view end) { return name.ends_with(end); };
   if (!entry.contains('=') || entry.starts_with('#') || entry.ends_with('\\') || line.empty() ||
@@ -115,7 +118,11 @@ bool continues_addresses(std::string_view entry, std::string_view line) {
                            names_addresses))
     return false;
   const std::string head(line.substr(0, line.find(':')));
-  if (head.starts_with("spring.") || scenario::is_of_servers(head) || is_client_config(head))
+  Notes unused;
+  Entries alone(1);
+  alone.front().name = head;
+  if (head.starts_with("spring.") || scenario::is_of_servers(head) || is_client_config(head) ||
+      from_librdkafka(alone, unused))
     return false;
   const bool has_port = kDigits.contains(line.back()) || line.ends_with(',') || line.contains('/');
   const bool is_whole =

@@ -45,40 +45,64 @@ bool is_file_of_others(std::string_view key) {
          std::ranges::any_of(kOthers, [key](const char* word) { return key.contains(word); });
 }
 
+bool sets_server_config(std::string_view text) {
+  return text.contains('=') &&
+         scenario::is_of_servers(std::string(without_blanks(text.substr(0, text.find('=')))));
+}
+
+// Indented properties below a heading are valid YAML, which joins their lines.
+bool has_folded_properties(const live::PropertyLine& leaf) {
+  return !is_of_command(leaf.name) && !leaf.value.contains('\n') &&
+         std::ranges::count(leaf.value, '=') > 1 &&
+         std::ranges::any_of(split(leaf.value, " "), sets_server_config);
+}
+
+// Compose takes the values of placeholders from the host, not from the container's variables.
+std::string from_host(std::string_view value) {
+  std::string out;
+  for (const char c : value) {
+    if (out.ends_with("${") || (out.ends_with('$') && c != '{')) out += "HOST_";
+    out += c;
+  }
+  return out;
+}
+
+// Any other text may be a secret or an address.
+std::string lines_of_text(std::string_view text, bool is_command) {
+  std::string out;
+  for (const std::string_view line : split(text, "\n")) {
+    std::string_view bare = without_blanks(line);
+    if (bare.starts_with("export ")) bare = without_blanks(bare.substr(bare.find(' ')));
+    const bool assigns = bare.substr(variable_at_start(bare).size()).starts_with('=');
+    const bool sets = is_command
+                          ? assigns || line.contains(kOfKafka) || line.contains("--override")
+                          : sets_server_config(line) || (assigns && bare.starts_with(kOfKafka));
+    if (sets) out.append(line) += '\n';
+  }
+  return out;
+}
+
 // What one leaf sets. `names`: the member "name" of each map that has one.
 std::string lines_of_leaf(const live::PropertyLine& leaf,
                           const std::map<std::string_view, std::string_view>& names) {
   const std::string_view path = leaf.name, key = path.substr(path.rfind('/') + 1);
-  const std::string_view value = leaf.value, variable = variable_at_start(value);
+  const std::string value = path.contains("/environment/") ? from_host(leaf.value) : leaf.value;
   const std::size_t reference = path.find("/valueFrom/");
   const auto name = names.find(reference == kNowhere ? parent_of(path) : path.substr(0, reference));
   if (name != names.end() && (key == "value" || reference != kNowhere)) {
-    return name->second != variable_at_start(name->second)
-               ? ""
-               : assignment(name->second, std::string(reference == kNowhere ? value : kNoValue));
+    if (name->second != variable_at_start(name->second)) return {};
+    return assignment(name->second, reference == kNowhere ? value : std::string(kNoValue));
   }
-  if (key.starts_with(kOfKafka) && key == variable_at_start(key))
-    return assignment(key, leaf.value);
+  if (key.starts_with(kOfKafka) && key == variable_at_start(key)) return assignment(key, value);
   if (scenario::is_of_servers(std::string(key))) return fmt::format("{}={}\n", key, value);
-  const bool in_list = to_index(key).has_value();
-  const bool in_command = is_of_command(path);
-  if (in_list && !in_command && value.starts_with(kOfKafka)) {
+  if (to_index(key) && !is_of_command(path) && value.starts_with(kOfKafka)) {
     // Without a value it comes from the host's environment.
+    const std::string_view variable = variable_at_start(value);
     return assignment(
-        variable, std::string(variable == value ? kNoValue : value.substr(variable.size() + 1)));
+        variable, variable == value ? std::string(kNoValue) : value.substr(variable.size() + 1));
   }
-  if (in_list && !value.contains('\n') &&
-      scenario::is_of_servers(std::string(value.substr(0, value.find('=')))))
-    return fmt::format("--override {}", assignment(value.substr(0, value.find('=')),
-                                                   std::string(value.substr(value.find('=') + 1))));
-  if (!in_command && !in_list && value.contains('=')) return leaf.value + '\n';
-  std::string out;
-  for (const std::string_view line : split(value, "\n")) {
-    const bool sets = line.contains(kOfKafka) || line.contains("--override");
-    if (line.contains('=') && (sets || (in_command && value.contains('\n'))))
-      out.append(line) += '\n';
-  }
-  return out;
+  if (key.ends_with(".properties") && value.contains('\n')) return value + '\n';
+  return lines_of_text(value, is_of_command(path) || to_index(key) || key.ends_with(".sh"));
 }
 
 }  // namespace
@@ -92,24 +116,33 @@ std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes
   if (!text.contains(kOfKafka) && !text.contains("--override") && !text.contains(".properties: |"))
     return std::nullopt;
   const Result<Entries> leaves = yaml_leaves(std::string(text));
-  if (!leaves || leaves.value().empty()) return std::nullopt;
+  if (!leaves || leaves.value().empty() ||
+      std::ranges::any_of(leaves.value(), has_folded_properties))
+    return std::nullopt;
+  const bool has_services = std::ranges::any_of(leaves.value(), [](const live::PropertyLine& leaf) {
+    return leaf.name.contains("/services/");
+  });
   std::map<std::string_view, std::string_view> names;
   for (const live::PropertyLine& leaf : leaves.value()) {
     if (leaf.name.ends_with("/name")) names[parent_of(leaf.name)] = leaf.value;
   }
   std::string shared;
+  bool after_option = false;
   std::map<std::string_view, std::pair<std::string, std::string>> containers;  // and commands
   for (const live::PropertyLine& leaf : leaves.value()) {
     const std::string_view path = leaf.name, container = container_at(path);
     // Compose keeps anchors there.
-    if (path.substr(variable_at_start(path).size()).starts_with("/x-")) continue;
+    if (has_services && path.substr(variable_at_start(path).size()).starts_with("/x-")) continue;
+    const bool overrides = std::exchange(after_option, leaf.value == "--override");
     if (path.contains("/env_file") || path.contains("/envFrom/")) {
       notes.add(
           Notes::Kind::kLeftOut,
           "variables from an env_file or envFrom that this file does not have; give those, too");
     } else if (is_file_of_others(path.substr(path.rfind('/') + 1))) {
       notes.add(Notes::Kind::kLeftOut, "properties files of clients and tools in a manifest");
-    } else if (const std::string lines = lines_of_leaf(leaf, names); !lines.empty()) {
+    } else if (const std::string lines = overrides ? fmt::format("--override '{}'\n", leaf.value)
+                                                   : lines_of_leaf(leaf, names);
+               !lines.empty()) {
       if (container.empty()) {
         shared += lines;
       } else {

@@ -47,7 +47,7 @@ struct Assignments {
 // Any command may have "A=b" among its words. "KAFKA_A: b" is a line of YAML that is not valid.
 Assignments assignments_in(std::string_view line) {
   Assignments out;
-  if (line.starts_with("//") || line.starts_with('!')) return out;
+  if (line.starts_with("//") || line.starts_with('!') || line.starts_with(';')) return out;
   std::string* value = nullptr;  // in YAML it follows a blank, and a list may have blanks
   bool overrides = false;
   std::string plain(line);
@@ -56,6 +56,7 @@ Assignments assignments_in(std::string_view line) {
     plain[++at] = ' ';
   const std::vector<std::string> words = shell_words(plain);
   for (std::string_view word : words) {
+    if (word == "echo" || word == "printf") break;
     const bool first = word.data() == words.front().data();
     for (const std::string_view option : {"--env=", "-e", "["}) {
       if (word.starts_with(option)) word.remove_prefix(option.size());
@@ -119,18 +120,22 @@ std::string with_values(const std::string& variable, std::string_view value,
 }
 
 struct Container {
-  std::vector<live::EnvironmentSetting> settings;
+  std::vector<live::EnvironmentSetting> settings, overrides;
 
   // Tools and applications have such variables, too.
   [[nodiscard]] bool is_server() const {
     const auto of_servers = [](const auto& one) { return scenario::is_of_servers(one.name); };
+    const auto has = [this](std::string_view name) {
+      return std::ranges::contains(settings, name, &live::EnvironmentSetting::name);
+    };
     return std::ranges::any_of(settings, of_servers) &&
-           !std::ranges::contains(settings, "bootstrap.servers", &live::EnvironmentSetting::name);
+           (has("node.id") || has("broker.id") || has("listeners") || !has("bootstrap.servers"));
   }
 };
 
 // Appends the configs of the one server among the containers. The first stands for what they share.
 Result<> add_variables(std::vector<Container> containers, std::string& out, Notes& notes) {
+  for (Container& one : containers) one.settings.append_range(one.overrides);
   Container shared = std::exchange(containers.front(), {});
   std::erase_if(containers, [](const Container& one) { return one.settings.empty(); });
   if ((containers.size() > 1 || shared.is_server()) &&
@@ -152,20 +157,34 @@ Result<> add_variables(std::vector<Container> containers, std::string& out, Note
 
 // Appends the configs of one file. Variables override its other lines, and `--override` both.
 Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
+  constexpr std::size_t kContainersMax = 1000;
   const std::optional<std::string> of_yaml = lines_of_manifest(text, notes);
   std::vector<Container> containers(1);
-  Properties known;
-  std::string overrides;
+  Properties shared, known;
+  bool in_property = false;  // its value may be a secret with any text
   for (const std::string_view whole : lines_with_empty_ones(of_yaml ? *of_yaml : text)) {
     const std::string_view line = without_blanks(whole);
-    if (line.starts_with(kNextContainer) || line.contains("docker run")) containers.emplace_back();
+    const std::string_view name = without_blanks(line.substr(0, line.find('=')));
+    if (in_property ||
+        (name != line && name.contains('.') && !name.contains(' ') && !name.starts_with('['))) {
+      in_property = line.ends_with('\\');
+      out.append(whole) += '\n';
+      continue;
+    }
+    if (line.starts_with(kNextContainer) || line.contains("docker run")) {
+      if (containers.size() == 1) shared = known;
+      if (containers.size() > kContainersMax) return Error{"it has more than 1,000 containers"};
+      known = shared;
+      containers.emplace_back();
+    }
     Assignments own = assignments_in(line);
-    for (auto& [name, value] : own.variables)
-      known[name] = value = with_values(name, value, known, notes);
+    for (auto& [variable, value] : own.variables)
+      known[variable] = value = with_values(variable, value, known, notes);
     for (const std::string& one : own.overrides) {
-      const std::string name = one.substr(0, one.find('='));
-      if (name != one)
-        overrides += name + with_values(name, one.substr(name.size()), known, notes) + '\n';
+      const std::string config = one.substr(0, one.find('='));
+      if (config == one) continue;
+      containers.back().overrides.push_back(
+          {{}, config, with_values(config, one.substr(config.size() + 1), known, notes)});
     }
     std::erase_if(own.variables, [](const auto& one) { return !one.first.starts_with(kOfKafka); });
     containers.back().settings.append_range(live::settings_in(own.variables));
@@ -174,9 +193,7 @@ Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
     out.append(is_read ? "" : whole) += '\n';
   }
   out += '\n';
-  const Result<> added = add_variables(std::move(containers), out, notes);
-  out += overrides;
-  return added;
+  return add_variables(std::move(containers), out, notes);
 }
 
 }  // namespace

@@ -109,9 +109,28 @@ class Containers(unittest.TestCase):
                 '      KAFKA_COMPRESSION_TYPE: gzip\n'):
             self.assertEqual(self.cluster(text)['config'], {config: 3}, text)
 
+    def test_other_text_changes_no_config_and_is_not_printed(self):
+        variable, config = 'KAFKA_MIN_INSYNC_REPLICAS', 'min.insync.replicas'
+        service = f'services:\n  kafka:\n    environment:\n      {variable}: 3\n'
+        for text in (
+                f'{service}  db:\n    environment:\n      PASSWORD: hush.hush=9\n',
+                f'{service}  job:\n    command: [kafka-topics.sh, --config, {config}=1]\n',
+                f'{service}      KAFKA_NODE_ID: 7\n      KAFKA_SSL_KEY_PASSWORD: hush\n'
+                '      KAFKA_BROKER_RACK: ${KAFKA_SSL_KEY_PASSWORD}\n',
+                f'x-common: &common\n  {variable}: 3\n',
+                f'my file:\n  node.id=7\n  log.dirs=${{KAFKA_HOME}}\n  {config}=3\n',
+                f'export {variable}=3\necho Usage: {variable}=1 start\n; {variable}=1\n',
+                f'{config}=3\nnode.id=7\nssl.key.password=a --override broker.rack=hush\n'
+                'sasl.jaas.config=a \\\n KAFKA_A=b \\\n broker.rack=hush;\n'):
+            self.assertEqual(self.cluster(text)['config'], {config: 3}, text)
+
     def test_two_pods_are_refused(self):
         pod = MANIFEST[MANIFEST.index('---'):]
         import_test.Import.refused(self, 'several containers', CLEAN, servers=[pod + pod])
+        services = ''.join(f'  k{number}:\n    command: start --override node.id={number}\n'
+                           for number in (0, 7))
+        import_test.Import.refused(self, 'several containers', CLEAN,
+                                   servers=['services:\n' + services])
 
     def test_both_roles_without_voters_are_combined(self):
         for more in '', 'controller.quorum.voters=${VOTERS}\n':
@@ -125,6 +144,9 @@ class Containers(unittest.TestCase):
             config = self.imported(CLEAN, clients=[text])['clients'][0]['producer']['config']
             self.assertEqual(str(config['acks']), '1')
             self.assertNotIn('hush', self.printed)
+        text = 'bootstrap.servers=kafka\nmessage.timeout.ms:50000\nqueue.buffering.max.ms=5\n'
+        config = self.imported(CLEAN, clients=[text])['clients'][0]['producer']['config']
+        self.assertEqual(config['delivery.timeout.ms'], 50000)
 
 
 if __name__ == '__main__':
