@@ -297,13 +297,6 @@ class Compaction final : public CheckerOf<Compaction> {
     std::erase_if(all, [](const Reads& one) { return one.uids.empty(); });
     return all;
   }
-  // The offset after the last tombstone of the key that the partition's leader has removed.
-  [[nodiscard]] Offset deleted_at_leader(const ClusterState& state, const Key& key) const {
-    const ReplicaState* leader = state.find(key.first)->last_leader();
-    const auto own = leader ? deletions_.find({leader->node, key.first}) : deletions_.end();
-    const bool any = own != deletions_.end() && own->second.contains(key.second);
-    return any ? own->second.at(key.second) + 1 : Offset(0);
-  }
   // A reader misses a deletion if it holds any value of the key when it passes the tombstone's
   // place, or when the leader removes a tombstone that it has not reached.
   void count_missed_deletions(const ClusterState& state, const world::World& world,
@@ -317,7 +310,8 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     for (Reads& reads : reads_of(state, world)) {
       for (const auto& [key, removed] : gone_) {
-        const Offset reached = std::max(reads.reached[key.first], deleted_at_leader(state, key));
+        Offset reached = reads.reached[key.first];
+        if (gone_at_leader_.contains(key)) reached = std::max(reached, gone_at_leader_.at(key) + 1);
         bool holds = false;
         for (const auto& [offset, version] : deleted[key]) {
           if (reads.uids.contains(version.uid)) {
@@ -378,6 +372,10 @@ class Compaction final : public CheckerOf<Compaction> {
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
       gone_[{one.partition, *record.key}].insert(offset);
+      if (partition.leader == state.node(at.node).id) {
+        Offset& last = gone_at_leader_[{one.partition, *record.key}];
+        last = std::max(last, offset);
+      }
       // As in Kafka, a tombstone below the log start removes no value, and a crash may lower that.
       if (offset >= highest_start(state, at.node, log))
         deletions_[{at.node, one.partition}][*record.key] = offset;
@@ -531,6 +529,7 @@ class Compaction final : public CheckerOf<Compaction> {
   // Keys that had a tombstone which is gone. Like a reader, a replica that was away meanwhile never
   // learns of such a deletion: Kafka's replicas differ then, too.
   std::map<Key, std::set<Offset>> gone_;
+  std::map<Key, Offset> gone_at_leader_;  // the last of them that a leader has removed
   // The last tombstone of each key that a replica's own cleaner has removed.
   std::map<std::pair<NodeIndex, PartitionRef>, std::map<std::uint64_t, Offset>> deletions_;
   std::map<PartitionRef, Versions> versions_;

@@ -219,7 +219,8 @@ void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings&
     const Failure& failure = drill.failures[index];
     // A copier has nothing to commit while the producers of its input wait.
     const auto row = std::ranges::find(findings.rows, index, &Findings::Row::failure);
-    const Duration idle = milliseconds(row->measured.all.writes_ms);
+    const Duration idle =
+        milliseconds(row == findings.rows.end() ? 0 : row->measured.all.writes_ms);
     return length_to_show_gain(drill.steady, std::ssize(failure.without_power)) +
            (has_copier && idle * 2 > failure.lasts && idle < failure.lasts
                 ? seconds(idle.whole_ms() / 1000)

@@ -416,10 +416,10 @@ void History::abandoned(ReaderId reader, PartitionRef ref, const Range& range) {
 void History::given_back(ReaderId reader, PartitionRef ref, const Range& range, Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
-  if (reading.last_position > range.from || reading.furthest != range.next ||
-      reading.deliveries.at(range).first != Deliveries::State::kAbandoned)
-    return;
-  reading.next = std::min(reading.next, range.from);
+  // A wait that is under way goes on until a record comes that the reader has not had.
+  const Offset from = std::max(range.from, partition.start);
+  if (reading.waiting || from >= range.next || reading.furthest != range.next) return;
+  reading.next = std::min(reading.next, from);
   begin_wait(ref, partition, reading, now);
 }
 

@@ -319,7 +319,7 @@ class History {
   // A simulated member has a new position, which need not be that of its group.
   void member_moved(ReaderId reader, PartitionRef ref, ClientId member, Offset to);
   void abandoned(ReaderId reader, PartitionRef ref, const Range& range);
-  // These abandoned records wait again, unless the reader has got them or later ones meanwhile.
+  // These records wait for the reader again, unless it has got later ones or waits already.
   void given_back(ReaderId reader, PartitionRef ref, const Range& range, Instant now);
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);

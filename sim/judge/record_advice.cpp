@@ -42,7 +42,9 @@ class RecordAdviser {
         // It has not noticed these yet.
         const checkers::PartitionState* log = run_.suite().state().find(ref);
         const Offset next = std::max(reading.reached, reading.start.value_or(Offset(0)));
-        if (log != nullptr && next < log->ghost_start)
+        const bool wants =
+            reading.wanted || reading.awaits_successor || !run_.history().readers()[reader].joins;
+        if (wants && log != nullptr && next < log->ghost_start)
           add_removers(ref, {next, log->ghost_start, Skip::kOutOfRange},
                        removers_[partition.topic]);
       }

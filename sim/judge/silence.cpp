@@ -370,9 +370,9 @@ Silence silence_of(const Run& run, const Impact& impact) {
           : unread.uncommitted          ? "they are aborted, or behind an open transaction"
           : unread.began                ? "no broker delivered any"
           : unread.stopped              ? "a fatal error has stopped a member"
-          : !unread.runs                ? "it is not running"
           : group.client->group.empty() ? "no broker returned their start offset"
-                                        : "its group assigned it to no member";
+          : unread.runs                 ? "its group assigned it to no member"
+                                        : "no member was assigned it before it stopped";
       silent.push_back({fmt::format("{} read nothing, although {} has records",
                                     names_of(run, group), *unread.where),
                         std::string(why)});

@@ -137,7 +137,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
     const workload::GroupHistory* member = application->group_history();
     if (member != nullptr && member->abandoned().size() > client.abandoned) {
       client.abandoned = member->abandoned().size();
-      abandon_poll(scene, *application, client);
+      abandon_poll(scene, event.node, client);
     }
     for (const Note& note : event.effects->notes) on_reader_note(scene, event.node, note, client);
     if (member != nullptr) follow_commits(scene, event, client);
@@ -231,8 +231,11 @@ void ClientFeed::on_reset(const Scene& scene, NodeIndex coordinator,
   const auto& [command, group] = *reset;
   moved_[command] |= replicated_offset(scene, coordinator, group, *partition) != commit.offset;
   for (history::ReaderId id = 0; id < history_.readers().size(); ++id) {
-    if (history_.readers()[id].group == group && history_.reading(id, commit.partition) != nullptr)
-      history_.offset_reset(id, commit.partition, commit.offset, partition->ghost_start);
+    const history::Reading* reading = history_.reading(id, commit.partition);
+    if (history_.readers()[id].group != group || reading == nullptr) continue;
+    history_.offset_reset(id, commit.partition, commit.offset, partition->ghost_start);
+    history_.given_back(id, commit.partition, {{}, commit.offset, reading->furthest},
+                        scene.world.now());
   }
 }
 

@@ -101,7 +101,7 @@ class ClientFeed {
   void name_partitions(const checkers::ClusterState& state, Instant now);
 
   void count_sent(const workload::History& own, NodeIndex node, Instant now);
-  void abandon_poll(const Scene& scene, const workload::Application& member, Client& client);
+  void abandon_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
   void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,
                 Instant now);

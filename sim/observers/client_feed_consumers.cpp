@@ -49,23 +49,26 @@ void ClientFeed::on_command(const Scene& scene, const Command& command, history:
 
 // A copier has processed the records whose outputs it has sent, and commits no others unless it
 // commits first.
-void ClientFeed::abandon_poll(const Scene& scene, const workload::Application& member,
-                              Client& client) {
-  const workload::CopyHistory* copier = member.copy_history();
-  if (copier != nullptr && copier->guarantee != workload::Guarantee::kAtMostOnce) return;
-  auto processed = static_cast<std::int64_t>(client.begun - client.begun_before_poll);
+void ClientFeed::abandon_poll(const Scene& scene, NodeIndex node, Client& client) {
+  const workload::CopyHistory* copier = scene.world.application(node)->copy_history();
+  const bool repeats = copier != nullptr && copier->guarantee != workload::Guarantee::kAtMostOnce;
+  auto processed = repeats ? 0 : static_cast<std::int64_t>(client.begun - client.begun_before_poll);
   std::map<PartitionRef, history::Range> unprocessed;
-  for (auto& [ref, range] : std::exchange(client.last_poll, {})) {
+  for (auto [ref, range] : repeats ? client.last_poll : std::exchange(client.last_poll, {})) {
     const std::int64_t done = std::min(processed, range.next - range.from);
     processed -= done;
     range.from += done;
     if (range.from == range.next) continue;
-    history_.abandoned(*client.reader, ref, range);
+    if (!repeats) history_.abandoned(*client.reader, ref, range);
     unprocessed.try_emplace(ref, range).first->second.next = range.next;
   }
   for (const auto& [ref, range] : unprocessed) {
     const checkers::GroupPartition* own = stored_by(scene, history_.readers()[*client.reader], ref);
-    if (own == nullptr || own->committed() <= range.from)
+    const history::Reading& reading = *history_.reading(*client.reader, ref);
+    // Another member may have taken them over from one that hung.
+    const bool taken = reading.last_position > range.from ||
+                       (own != nullptr && !own->owners.empty() && own->owners.back().node != node);
+    if (!taken && (own == nullptr || own->committed() <= range.from))
       history_.given_back(*client.reader, ref, range, scene.world.now());
   }
 }

@@ -33,19 +33,19 @@ std::int64_t lag_from(const checkers::ClusterState& state, PartitionRef ref, Off
 std::int64_t removed_after_use(const checkers::ClusterState& state, const history::History& history,
                                const std::string& group, const checkers::GroupPartition& one) {
   const checkers::PartitionState* partition = state.find(one.ref);
-  const std::optional<Offset> committed = one.committed();
-  if (partition == nullptr || partition->deleted || !committed ||
-      *committed >= partition->ghost_start || !history.partitions().contains(one.ref))
+  const Offset committed = one.committed().value_or(Offset(0));
+  if (partition == nullptr || partition->deleted || committed >= partition->ghost_start ||
+      !history.partitions().contains(one.ref))
     return 0;
   std::optional<Offset> reached;
   for (const auto& [id, reading] : history.partitions().at(one.ref).readings) {
     const history::Reader& reader = history.readers()[id];
     if (reader.group != group) continue;
     if (reading.wanted || !reader.joins) return 0;
-    reached = reading.reached;
+    reached = std::max(reached.value_or(committed), reading.reached);
   }
   if (!reached) return 0;
-  Offset from = std::max(*committed, *reached);
+  Offset from = *reached;
   if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
   return std::max<std::int64_t>(partition->ghost_start - from, 0);
 }

@@ -35,6 +35,15 @@ class Unsubscribed(Case):
 
 
 class Retention(Case):
+    def test_it_is_not_named_for_a_group_that_has_unsubscribed(self):
+        drop = {'at': '5s', 'subscribe': {'target': 'members(h)', 'topics': 'u'}}
+        result = run(cluster=CLUSTER, duration='80s', topics=[
+            {'name': 't', 'config': SHORT | {'retention.ms': '20s'}}, {'name': 'u'}], clients=[
+                producer(rate='10/s', records=300), member(), member(name='other', group='h')],
+            faults=[drop, fault(5, 'leave', 'members(g)', 8), {'at': '11s', 'delete records': 't-0'}])
+        self.assertGreater(result['counts']['skipped'], 50)
+        self.assertNotIn('retention.ms', str(result['remarks']))
+
     def test_it_is_named_and_tried_without_an_offset_reset(self):
         for more in [], [{'at': '30s', 'delete topic': 't'}]:
             result = hundred(LEAVE, *more, config=SHORT, options=['--explain'])
@@ -64,14 +73,36 @@ class Unprocessed(Case):
             reader = member(commit=commit, processing={'per poll': '5s'}, start='1s')
             result = run(clients=[producer(records=10), reader], phases=[{'chaos': '120s'}],
                          faults=[fault(6, 'crash', 'members(g)', 100)])
-            self.assertTrue(least <= result['counts']['seconds without reads'] <= most, result)
+            self.assertTrue(least <= result['counts']['seconds without reads'] <= most, result['counts'])
+
+    def test_it_does_not_wait_if_it_was_deleted_before(self):
+        reader = member(commit='after processing', processing={'per poll': '5s'}, start='1s')
+        result = run(clients=[producer(records=10), reader], phases=[{'chaos': '70s'}],
+                     faults=[{'at': '5s', 'delete records': 't-0'},
+                             fault(6, 'crash', 'members(g)', 50)])
+        self.assertEqual(result['counts']['seconds without reads'], 0)
+
+    def test_the_input_of_a_dead_copier_waits(self):
+        for guarantee in 'exactly once', 'at least once':
+            worker = copier(guarantee=guarantee, processing={'per poll': '5s'})
+            result = run(topics=[{'name': 'in'}, {'name': 'out'}], phases=[{'chaos': '80s'}],
+                         clients=[producer('in', records=1, start='10s'), worker],
+                         faults=[fault(12, 'crash', 'members(app)', 60)])
+            self.assertAlmostEqual(result['counts']['seconds without reads'], 63, delta=2)
+
+    def test_a_replay_after_a_reset_waits(self):
+        result = run(clients=[producer(records=3), member()], phases=[{'chaos': '70s'}],
+                     faults=[fault(10, 'leave', 'members(g)', 10),
+                             {'at': '15s', 'reset offsets': {'group': 'g', 'topic': 't'}},
+                             fault(19, 'cut', {'from': 'clients', 'to': 'brokers'}, 36)])
+        self.assertIn(result['counts']['seconds without reads'], range(35, 61))
 
 
 class NeverThere(Case):
     def test_a_member_that_left_at_once_is_not_blamed_on_its_group(self):
         result = run(clients=[producer(records=10), member(), member(name='other', group='h')],
                      faults=[LEAVE | {'at': '0s'}], duration='30s')
-        self.assertIn('has records: it is not running', str(result['remarks']))
+        self.assertIn('no member was assigned it before it stopped', str(result['remarks']))
 
     def test_a_copier_follows_no_subscribe(self):
         result = run(topics=[{'name': name} for name in ('in', 'out', 'u')], duration='30s',
