@@ -17,6 +17,7 @@
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/workload/application.hpp"
+#include "sim/workload/group_history.hpp"
 #include "sim/workload/uid_set.hpp"
 #include "sim/world/world.hpp"
 
@@ -279,8 +280,14 @@ class Compaction final : public CheckerOf<Compaction> {
       const std::size_t at =
           group == nullptr ? all.size() : groups.try_emplace(group->ref, all.size()).first->second;
       Reads& reads = at == all.size() ? all.emplace_back() : all[at];
-      for (const Uid uid : history->uids()) reads.uids.insert(uid);
+      // A copier may have sent outputs for a part of its last poll.
+      const workload::GroupHistory* member =
+          application->copy_history() == nullptr ? application->group_history() : nullptr;
       for (const workload::PollOp& poll : history->polls()) {
+        if (member != nullptr && std::ranges::binary_search(member->abandoned(), poll.poll))
+          continue;
+        for (std::uint32_t k = 0; k < poll.records; ++k)
+          reads.uids.insert(history->uids()[poll.first_uid + k]);
         Offset& to = reads.reached[history->partitions()[poll.partition]];
         to = std::max(to, poll.next);
       }

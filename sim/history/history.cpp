@@ -423,6 +423,16 @@ void History::given_back(ReaderId reader, PartitionRef ref, const Range& range, 
   begin_wait(ref, partition, reading, now);
 }
 
+void History::goes_on_at(ReaderId reader, PartitionRef ref, Offset offset, Instant now) {
+  Partition& partition = partition_at(ref);
+  Reading& reading = partition.readings[reader];
+  if (offset < reading.next) return given_back(reader, ref, {{}, offset, reading.furthest}, now);
+  measure_oldest(reading, now);
+  reading.next = std::min(offset, partition.end);
+  if (reading.next == partition.end) end_wait(reading, now);
+  begin_wait(ref, partition, reading, now);
+}
+
 void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];

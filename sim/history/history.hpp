@@ -321,6 +321,8 @@ class History {
   void abandoned(ReaderId reader, PartitionRef ref, const Range& range);
   // These records wait for the reader again, unless it has got later ones or waits already.
   void given_back(ReaderId reader, PartitionRef ref, const Range& range, Instant now);
+  // A tool has moved the offset of the reader's group, so it is to get the records from there on.
+  void goes_on_at(ReaderId reader, PartitionRef ref, Offset offset, Instant now);
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);

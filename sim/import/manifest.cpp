@@ -135,9 +135,7 @@ std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes
     if (has_services && path.substr(variable_at_start(path).size()).starts_with("/x-")) continue;
     const bool overrides = std::exchange(after_option, leaf.value == "--override");
     if (path.contains("/env_file") || path.contains("/envFrom/")) {
-      notes.add(
-          Notes::Kind::kLeftOut,
-          "variables from an env_file or envFrom that this file does not have; give those, too");
+      notes.add(Notes::Kind::kLeftOut, kOtherFiles);
     } else if (is_file_of_others(path.substr(path.rfind('/') + 1))) {
       notes.add(Notes::Kind::kLeftOut, "properties files of clients and tools in a manifest");
     } else if (const std::string lines = overrides ? fmt::format("--override '{}'\n", leaf.value)

@@ -12,6 +12,8 @@ namespace logarium::importer {
 inline constexpr std::string_view kOfKafka = "KAFKA_";
 inline constexpr std::string_view kNextContainer = "environment:";
 inline constexpr std::string_view kNoValue = "${}";
+inline constexpr const char* kOtherFiles =
+    "variables from an env file or envFrom, unless they are in this file, too";
 
 // The name of a variable with which the text begins; may be empty.
 [[nodiscard]] std::string_view variable_at_start(std::string_view text);

@@ -12,9 +12,11 @@
 namespace logarium::importer {
 namespace {
 
-// Every topic of a scenario has its own.
-void drop_topic_defaults(Properties& config) {
-  for (const char* name : {"num.partitions", "default.replication.factor"}) config.erase(name);
+void drop_topic_defaults(Properties& config, Notes& notes) {
+  for (const char* name : {"num.partitions", "default.replication.factor"}) {
+    if (config.erase(name) > 0)
+      notes.add(Notes::Kind::kLeftOut, "defaults that each imported topic overrides", name);
+  }
 }
 
 void add_missing_brokers(Facts& facts, std::size_t least) {
@@ -268,7 +270,7 @@ Result<> add_servers(Facts& facts, std::size_t least, scenario::Cluster& cluster
   note_unknown_of_brokers(facts);
   constexpr scenario::ConfigKind kServer = scenario::ConfigKind::kServer;
   Properties common = common_config(facts);
-  drop_topic_defaults(common);
+  drop_topic_defaults(common, facts.notes);
   common = compatible_configs(kServer, {}, common, facts.notes);
   cluster.config = config_map(common);
   cluster.elr = has_elr(facts) && !cluster.has_zookeeper();
@@ -277,7 +279,7 @@ Result<> add_servers(Facts& facts, std::size_t least, scenario::Cluster& cluster
   for (const auto& [id, broker] : facts.brokers) {
     Properties own = broker.dynamic;
     if (broker.config) own.insert(broker.config->begin(), broker.config->end());
-    drop_topic_defaults(own);
+    drop_topic_defaults(own, facts.notes);
     std::erase_if(own, [&common](const auto& config) {
       return common.contains(config.first) && common.at(config.first) == config.second;
     });

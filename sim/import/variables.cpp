@@ -51,9 +51,11 @@ Assignments assignments_in(std::string_view line) {
   std::string* value = nullptr;  // in YAML it follows a blank, and a list may have blanks
   bool overrides = false;
   std::string plain(line);
-  // The JSON list of `docker inspect`.
-  for (std::size_t at = 0; line.starts_with('[') && (at = plain.find("\",\"", at)) != kNowhere;)
-    plain[++at] = ' ';
+  // A JSON list, as of `docker inspect` or a Dockerfile's CMD.
+  const bool is_list = line.ends_with(']') && (line.starts_with('[') || line.contains(" [\""));
+  for (std::size_t at = 0; is_list && (at = plain.find("\",", at)) != kNowhere;) plain[++at] = ' ';
+  for (std::size_t at = 0; (at = plain.find("--override=", at)) != kNowhere;)
+    plain[plain.find('=', at)] = ' ';
   const std::vector<std::string> words = shell_words(plain);
   for (std::string_view word : words) {
     if (word == "echo" || word == "printf") break;
@@ -61,7 +63,7 @@ Assignments assignments_in(std::string_view line) {
     for (const std::string_view option : {"--env=", "-e", "["}) {
       if (word.starts_with(option)) word.remove_prefix(option.size());
     }
-    if (line.starts_with('[') && word.ends_with(']')) word.remove_suffix(1);
+    if (is_list && word.ends_with(']')) word.remove_suffix(1);
     const std::string name(variable_at_start(word));
     const std::string_view rest = word.substr(name.size());
     if (std::exchange(overrides, word == "--override")) {
@@ -122,14 +124,17 @@ std::string with_values(const std::string& variable, std::string_view value,
 struct Container {
   std::vector<live::EnvironmentSetting> settings, overrides;
 
-  // Tools and applications have such variables, too.
+  // Tools and applications have such variables, too. Confluent's setup jobs give them the value
+  // "ignored".
   [[nodiscard]] bool is_server() const {
     const auto of_servers = [](const auto& one) { return scenario::is_of_servers(one.name); };
     const auto has = [this](std::string_view name) {
       return std::ranges::contains(settings, name, &live::EnvironmentSetting::name);
     };
     return std::ranges::any_of(settings, of_servers) &&
-           (has("node.id") || has("broker.id") || has("listeners") || !has("bootstrap.servers"));
+           !std::ranges::contains(settings, "ignored", &live::EnvironmentSetting::value) &&
+           (has("node.id") || has("broker.id") || has("listeners") ||
+            !(has("bootstrap.servers") || has("brokers")));
   }
 };
 
@@ -177,6 +182,7 @@ Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
       known = shared;
       containers.emplace_back();
     }
+    if (line.contains("--env-file")) notes.add(Notes::Kind::kLeftOut, kOtherFiles);
     Assignments own = assignments_in(line);
     for (auto& [variable, value] : own.variables)
       known[variable] = value = with_values(variable, value, known, notes);

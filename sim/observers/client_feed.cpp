@@ -231,11 +231,10 @@ void ClientFeed::on_reset(const Scene& scene, NodeIndex coordinator,
   const auto& [command, group] = *reset;
   moved_[command] |= replicated_offset(scene, coordinator, group, *partition) != commit.offset;
   for (history::ReaderId id = 0; id < history_.readers().size(); ++id) {
-    const history::Reading* reading = history_.reading(id, commit.partition);
-    if (history_.readers()[id].group != group || reading == nullptr) continue;
+    if (history_.readers()[id].group != group || history_.reading(id, commit.partition) == nullptr)
+      continue;
     history_.offset_reset(id, commit.partition, commit.offset, partition->ghost_start);
-    history_.given_back(id, commit.partition, {{}, commit.offset, reading->furthest},
-                        scene.world.now());
+    history_.goes_on_at(id, commit.partition, commit.offset, scene.world.now());
   }
 }
 

@@ -68,6 +68,18 @@ class Tombstones(Case):
 
 
 class Unprocessed(Case):
+    def test_a_tombstone_that_is_removed_before_its_member_returns(self):
+        config = {'cleanup.policy': 'compact', 'segment.ms': '1s', 'delete.retention.ms': '2s',
+                  'min.cleanable.dirty.ratio': 0.01}
+        key = {'records': 1, 'keys': {'uniform': [0, 0]}}
+        clients = [producer(start='10s', **key), producer(start='20s', tombstones='100%', **key),
+                   producer(start='28s', records=12, rate='30/m', keys={'uniform': [0, 99999]}),
+                   member(commit='after processing', processing={'per poll': '5s'})]
+        for at, missed in (22, 1), (27, 0):
+            result = run(cluster=CLUSTER, topics=[{'name': 't', 'config': config}], clients=clients,
+                         faults=[fault(at, 'crash', 'members(g)', 38)], duration='150s')
+            self.assertEqual(result['counts']['missed deletions'], missed)
+
     def test_the_last_poll_of_a_dead_member_waits_unless_it_was_committed(self):
         for commit, least, most in ('after processing', 100, 104), ('before processing', 0, 0):
             reader = member(commit=commit, processing={'per poll': '5s'}, start='1s')
@@ -96,6 +108,13 @@ class Unprocessed(Case):
                              {'at': '15s', 'reset offsets': {'group': 'g', 'topic': 't'}},
                              fault(19, 'cut', {'from': 'clients', 'to': 'brokers'}, 36)])
         self.assertIn(result['counts']['seconds without reads'], range(35, 61))
+
+    def test_a_reset_to_latest_ends_the_wait(self):
+        reset = {'at': '20s', 'reset offsets': {'group': 'g', 'topic': 't', 'to': 'latest'}}
+        counts = run(clients=[producer(records=3, start='12s'), member()], duration='90s',
+                     faults=[fault(8, 'leave', 'members(g)', 42), reset])['counts']
+        self.assertEqual((counts['skipped'], counts['seconds without reads']), (3, 0))
+        self.assertAlmostEqual(counts['longest unread'], 8000, delta=100)
 
 
 class NeverThere(Case):

@@ -86,6 +86,9 @@ class Containers(unittest.TestCase):
             self.assertIn('left out: broker.rack', self.notes)
         self.cluster(COMPOSE.format(rack='${ZONE:-a}', voters=VOTERS))
         self.assertIn("placeholders' defaults: KAFKA_BROKER_RACK", self.notes)
+        self.cluster('docker run --env-file more.env -e KAFKA_NUM_PARTITIONS=6 apache/kafka')
+        self.assertIn('left out: variables from an env file', self.notes)
+        self.assertIn('each imported topic overrides: num.partitions', self.notes)
 
     def test_each_way_to_set_a_config(self):
         variable, config = 'KAFKA_MIN_INSYNC_REPLICAS', 'min.insync.replicas'
@@ -93,6 +96,8 @@ class Containers(unittest.TestCase):
         service = f'services:\n  kafka:\n    environment:\n      {variable}: 3\n'
         for text in (
                 f'$ docker run -e{variable}=3 \\\n  apache/kafka', f'ENV {variable}=3',
+                f'start.sh --override={config}=3', f'CMD ["start.sh", "--override", "{config}=3"]',
+                f'{service}  setup:\n    environment:\n      KAFKA_BROKER_ID: ignored\n',
                 f'declare -x {variable}="3"', f'export {variable}=3; run',
                 f'$ docker inspect\n["{variable}=3","KAFKA_HEAP_OPTS=-Xmx1g"]',
                 f'env:\n- value: "3"\n  name: {variable}\n- value: "1"\n  name: OTHER\n',
