@@ -332,6 +332,10 @@ class Compaction final : public CheckerOf<Compaction> {
     }
   }
 
+  void add_gone(const Key& key, Offset tombstone, bool at_leader) {
+    gone_[key].insert(tombstone);
+    if (at_leader) gone_at_leader_[key] = std::max(gone_at_leader_[key], tombstone);
+  }
   void compare(const ClusterState& state, const world::World& world, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
     const PartitionState& partition = *state.find(one.partition);
@@ -378,11 +382,7 @@ class Compaction final : public CheckerOf<Compaction> {
       const Duration age = met == met_.end() ? Duration{} : at.time - met->second.at;
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
-      gone_[{one.partition, *record.key}].insert(offset);
-      if (partition.leader == state.node(at.node).id) {
-        Offset& last = gone_at_leader_[{one.partition, *record.key}];
-        last = std::max(last, offset);
-      }
+      add_gone({one.partition, *record.key}, offset, partition.leader == state.node(at.node).id);
       // As in Kafka, a tombstone below the log start removes no value, and a crash may lower that.
       if (offset >= highest_start(state, at.node, log))
         deletions_[{at.node, one.partition}][*record.key] = offset;

@@ -90,6 +90,24 @@ Cause expired_id(const BrokerConfig& coordinator) {
           .detail = "the transactional id was idle for transactional.id.expiration.ms"};
 }
 
+// `early`: the coordinator's clock has gained since the transaction began.
+Cause aborted_by_timeout(const workload::TransactionHistory& made, const client::ClientNode* node,
+                         bool early, const BrokerConfig& coordinator) {
+  const Duration took =
+      made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
+  if (node == nullptr) return {Why::kTransactionTimeout};
+  const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
+  if (early && took < milliseconds(timeout))
+    return {.why = Why::kTransactionTimeout,
+            .detail = "its clock has gained since the transaction began"};
+  // In whole seconds, so that the advice stays the same from one transaction to the next.
+  const std::int64_t longer = std::min(std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
+                                       coordinator.transaction_max_timeout_ms);
+  return {Why::kTransactionTimeout,
+          {},
+          {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
+}
+
 // Whether another simulated client has its transactional id, and if given, this as its last error.
 bool has_twin(const Scene& scene, NodeIndex producer, std::optional<protocol::ErrorCode> error) {
   const auto& own = *scene.world.application(producer)->transaction_history();
@@ -387,21 +405,8 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     if (real_ != nullptr || has_twin(scene_, producer, std::nullopt)) return {Why::kFenced};
     return cause.why == Why::kRefused ? cause : refusal;
   }
-  const Duration took =
-      made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
-  const client::ClientNode* node = library(producer);
-  if (node == nullptr) return {Why::kTransactionTimeout};
-  const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
-  if (clues_.aborted_early.contains(aborted->first) && took < milliseconds(timeout))
-    return {.why = Why::kTransactionTimeout,
-            .detail = "its clock has gained since the transaction began"};
-  // In whole seconds, so that the advice stays the same from one transaction to the next.
-  const std::int64_t longer = std::min(
-      std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
-      coordinator_config(txn::kStateTopic, made.transactional_id()).transaction_max_timeout_ms);
-  return {Why::kTransactionTimeout,
-          {},
-          {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
+  return aborted_by_timeout(made, library(producer), clues_.aborted_early.contains(aborted->first),
+                            coordinator_config(txn::kStateTopic, made.transactional_id()));
 }
 
 // A real producer's transactional id is known from its requests.

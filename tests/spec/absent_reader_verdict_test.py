@@ -40,7 +40,8 @@ class Retention(Case):
         result = run(cluster=CLUSTER, duration='80s', topics=[
             {'name': 't', 'config': SHORT | {'retention.ms': '20s'}}, {'name': 'u'}], clients=[
                 producer(rate='10/s', records=300), member(), member(name='other', group='h')],
-            faults=[drop, fault(5, 'leave', 'members(g)', 8), {'at': '11s', 'delete records': 't-0'}])
+            faults=[drop, fault(5, 'leave', 'members(g)', 8),
+                    {'at': '11s', 'delete records': 't-0'}])
         self.assertGreater(result['counts']['skipped'], 50)
         self.assertNotIn('retention.ms', str(result['remarks']))
 
@@ -85,7 +86,7 @@ class Unprocessed(Case):
             reader = member(commit=commit, processing={'per poll': '5s'}, start='1s')
             result = run(clients=[producer(records=10), reader], phases=[{'chaos': '120s'}],
                          faults=[fault(6, 'crash', 'members(g)', 100)])
-            self.assertTrue(least <= result['counts']['seconds without reads'] <= most, result['counts'])
+            self.assertIn(result['counts']['seconds without reads'], range(least, most + 1))
 
     def test_it_does_not_wait_if_it_was_deleted_before(self):
         reader = member(commit='after processing', processing={'per poll': '5s'}, start='1s')
