@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "sim/record/recorder.hpp"
+#include "sim/scenario/watch.hpp"
 
 namespace logarium::api {
 namespace {
@@ -19,8 +20,7 @@ Server server_of(const trace::NodeInfo& info, const trace::NodeView& node) {
 Partition partition_of(const trace::PartitionView& partition, const std::string& topic,
                        const trace::View& view) {
   Partition out;
-  // Reports call a topic that is re-created later "orders#1".
-  out.topic = topic.substr(0, topic.find('#'));
+  out.topic = scenario::without_incarnation(topic);
   out.partition = partition.ref.partition.value();
   if (partition.leader) out.leader = partition.leader->value();
   out.leader_epoch = partition.leader_epoch.value();

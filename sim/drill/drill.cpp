@@ -156,8 +156,8 @@ std::vector<std::string> owners_of(const Trial& trial, const Findings& findings)
 void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measured,
                    Findings::FixTest& test) {
   test.after = impact_on(measured, risk.topic);
-  // The transactions that waited for __consumer_offsets may now wait for something else.
-  if (const ClientImpact other = impact_on(measured, std::string(txn::kStateTopic));
+  // The transactions that waited for an internal topic may now wait for something else.
+  if (const ClientImpact& other = measured.transactions;
       test.before.stalls_transactions && other.commits_ms > test.after.commits_ms) {
     test.after.commits_ms = other.commits_ms;
     test.after.cause = other.cause;
@@ -469,14 +469,17 @@ Findings::FixTest::Waits Findings::FixTest::waits() const {
   return longest;
 }
 
+bool Findings::FixTest::shortens_wait() const {
+  return waits().after_ms + std::max(kNoiseMs, waits().before_ms / 20) < waits().before_ms;
+}
+
 bool Findings::FixTest::helps() const {
   if (!problem.empty() || after.lost > before.lost || after.not_stored > 2 * before.not_stored)
     return false;
   // Records with acks=0 that a failure catches on their way are missing with any fix.
   const bool saves = after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
                      (before.explained_losses > 0 && after.explained_losses == 0);
-  return (saves && !loses_all_replicas) ||
-         waits().after_ms + std::max(kNoiseMs, waits().before_ms / 20) < waits().before_ms;
+  return (saves && !loses_all_replicas) || shortens_wait();
 }
 
 Findings run_drill(const Drill& drill, const DrillOptions& options) {

@@ -47,6 +47,7 @@ struct Findings {
       std::int64_t before_ms = 0, after_ms = 0;
     };
     [[nodiscard]] Waits waits() const;
+    [[nodiscard]] bool shortens_wait() const;
     [[nodiscard]] bool helps() const;
   };
   struct SettingTest {

@@ -127,7 +127,7 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
     out += fmt::format("\n{:13}but {} partitions wait instead of {}", "", test.after.partitions,
                        test.before.partitions);
   }
-  if (!test.helps() && !test.after.cause.empty())
+  if ((!test.helps() || !test.shortens_wait()) && !test.after.cause.empty())
     out += fmt::format("\n{:13}with the fix, {}", "", printable(test.after.cause));
   return out;
 }

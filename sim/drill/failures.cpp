@@ -242,9 +242,11 @@ class FailureList {
     if (!layout_.quorum_needs(rack)) return false;
     const std::int64_t inside = std::ranges::count(layout_.quorum_racks, rack);
     notes_.push_back(fmt::format(
-        "rack {} has {} of {} {}, so no leader is elected without it; spread them over three racks",
-        printable(rack), inside, layout_.quorum_racks.size(),
-        model_.cluster.has_zookeeper() ? "ZooKeeper servers" : "controllers"));
+        "rack {} has {} of {} {}, so no leader is elected without it; {}", printable(rack), inside,
+        layout_.quorum_racks.size(),
+        model_.cluster.has_zookeeper() ? "ZooKeeper servers" : "controllers",
+        layout_.quorum_racks.size() == 4 ? "three or five in three racks would survive it"
+                                         : "spread them over three racks"));
     return true;
   }
 

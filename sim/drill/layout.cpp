@@ -13,6 +13,7 @@
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/sample_resolution.hpp"
 #include "sim/scenario/servers.hpp"
@@ -90,6 +91,13 @@ void add_traffic(const scenario::Model& model, Layout& layout) {
 
 }  // namespace
 
+std::int64_t Layout::Topic::min_isr_of(const std::vector<std::int64_t>& leaders) const {
+  std::int64_t most = 0;
+  for (const std::int64_t id : leaders)
+    most = std::max(most, lower_min_isr.contains(id) ? lower_min_isr.at(id) : min_insync_replicas);
+  return most;
+}
+
 bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
   const auto is_among = [&some](std::int64_t id) { return std::ranges::count(some, id) > 0; };
   return std::ranges::any_of(in_use, [&](const auto& one) {
@@ -103,10 +111,8 @@ bool Layout::Topic::is_unavailable_without(const std::vector<std::int64_t>& some
     const std::size_t index = one.first;
     const auto leader = std::ranges::find_if(assignment[index], is_left);
     if (leader == assignment[index].end()) return true;
-    const std::int64_t needed =
-        lower_min_isr.contains(*leader) ? lower_min_isr.at(*leader) : min_insync_replicas;
     return std::ranges::count_if(assignment[index], is_left) <
-           std::min(needed, std::ssize(assignment[index]));
+           std::min(min_isr_of({*leader}), std::ssize(assignment[index]));
   });
 }
 
@@ -170,7 +176,11 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
   for (const world::NodeIndex node : roster.quorum())
     out.quorum_racks.push_back(roster.racks.contains(node) ? roster.racks.at(node) : "");
   const auto min_isr = broker_values(model.cluster, "min.insync.replicas", 1);
-  for (const scenario::Topic& topic : model.topics) {
+  // The transaction log has its own default, also if no client uses it.
+  scenario::Model whole = model;
+  if (std::ranges::contains(model.topics, txn::kStateTopic, &scenario::Topic::name))
+    scenario::add_transaction_topic(whole);
+  for (const scenario::Topic& topic : whole.topics) {
     Layout::Topic& placed = out.topics[topic.name];
     placed.min_insync_replicas = scenario::config_number(topic.config, "min.insync.replicas", 1);
     if (!topic.config.contains("min.insync.replicas")) inherit_min_isr(min_isr, placed);

@@ -30,6 +30,8 @@ struct Layout {
     // clients' coordinators.
     std::map<std::size_t, double> in_use;
 
+    // The highest that applies while one of them leads.
+    [[nodiscard]] std::int64_t min_isr_of(const std::vector<std::int64_t>& leaders) const;
     // Whether these brokers have all replicas of a partition in use.
     [[nodiscard]] bool depends_on(const std::vector<std::int64_t>& some) const;
     // Whether a partition in use has too few replicas without them.

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <span>
@@ -11,6 +10,7 @@
 
 #include "engine/base/time_text.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/metadata/partition.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/experiments/experiments.hpp"
 #include "sim/judge/judge.hpp"
@@ -26,13 +26,15 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, may_miss_loss, possible_losses,
-                                   digest, all, topics, failed, outage_ms, errors, records,
-                                   any_acked, p99_write_ms, p99_end_to_end_ms, causes, exits,
-                                   settings, owners, trials, plots)
+                                   digest, all, transactions, topics, failed, outage_ms, errors,
+                                   records, any_acked, p99_write_ms, p99_end_to_end_ms, causes,
+                                   exits, settings, owners, trials, plots)
 
 namespace {
 
 using run::Impact;
+using PeriodsByPartition =
+    std::map<std::pair<std::string, std::int32_t>, std::vector<history::Period>>;
 
 // Calls `visit` with each wait, the topic that it counts for, and the figure that it belongs to.
 template <class AnyImpact, class Visit>
@@ -44,8 +46,8 @@ void for_each_wait(AnyImpact& impact, const Visit& visit) {
   for (auto& wait : impact.offset_commits)
     visit(wait, std::string(group::kOffsetsTopic), &ClientImpact::commits_ms);
   for (auto& wait : impact.uncommitted) {
-    const bool for_offsets = wait.reasons.front().via.starts_with(group::kOffsetsTopic);
-    visit(wait, std::string(for_offsets ? group::kOffsetsTopic : txn::kStateTopic),
+    const std::string& via = wait.reasons.front().via;
+    visit(wait, via.empty() ? std::string(txn::kStateTopic) : via.substr(0, via.rfind('-')),
           &ClientImpact::commits_ms);
   }
 }
@@ -183,7 +185,7 @@ const Impact::Wait* typical_longest(const Impact& impact) {
 }
 
 void add_new_records(const Impact& impact, Measured& out) {
-  std::map<std::pair<std::string, std::int32_t>, std::vector<history::Period>> partitions;
+  PeriodsByPartition partitions;
   for (const auto* waits : {&impact.unwritable, &impact.unreplicated}) {
     for (const Impact::Wait& wait : *waits) {
       for (const Impact::Stretch& one : wait.stretches)
@@ -196,22 +198,48 @@ void add_new_records(const Impact& impact, Measured& out) {
   }
 }
 
-void add_waits(const Impact& impact, Measured& out) {
-  std::map<std::pair<std::string, std::int32_t>, std::vector<history::Period>> partitions, outages;
-  for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
-    const std::int64_t ms = wait.total.whole_ms();
-    for (ClientImpact* sum : {&out.all, &out.topics[topic]}) {
-      if (ms > sum->longest_ms()) sum->cause = causes_of(wait).front();
-      sum->*figure = std::max(sum->*figure, ms);
+void add_wait(const Impact::Wait& wait, std::int64_t ClientImpact::*figure, ClientImpact& sum) {
+  const std::int64_t ms = wait.total.whole_ms();
+  if (ms > sum.longest_ms()) sum.cause = causes_of(wait).front();
+  sum.*figure = std::max(sum.*figure, ms);
+}
+
+// A client whose transaction is stalled writes to none of its partitions, although none of its
+// records may be waiting there.
+void add_stalled_writers(const scenario::Model& model, const Layout& layout, const Impact& impact,
+                         PeriodsByPartition& outages, Measured& out) {
+  std::multimap<std::string, std::string> written;  // by transactional id
+  for (const scenario::TransactionalNode& node : scenario::transactional_nodes(model))
+    written.emplace(node.id, model.clients[node.client].topic);
+  for (const Impact::Wait& wait : impact.uncommitted) {
+    add_wait(wait, &ClientImpact::commits_ms, out.transactions);
+    const std::vector<history::Period> periods = without_batching(wait);
+    for (auto [one, end] = written.equal_range(wait.who); one != end; ++one) {
+      const std::string& topic = one->second;
+      add_wait(wait, &ClientImpact::commits_ms, out.topics[topic]);
+      if (!layout.topics.contains(topic)) continue;
+      for (const auto& [index, bytes] : layout.topics.at(topic).in_use)
+        outages[{topic, static_cast<std::int32_t>(index)}].append_range(periods);
     }
-    if (wait.topic.empty() && wait.group.empty()) out.topics[topic].stalls_transactions = true;
-    auto& outage = wait.topic.empty() ? outages[{wait.group.empty() ? wait.who : wait.group, -1}]
-                                      : outages[{topic, wait.partition}];
-    std::ranges::copy(without_batching(wait), std::back_inserter(outage));
+  }
+}
+
+void add_waits(const scenario::Model& model, const Layout& layout, const Impact& impact,
+               Measured& out) {
+  PeriodsByPartition partitions, outages;
+  for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
+    for (ClientImpact* sum : {&out.all, &out.topics[topic]}) add_wait(wait, figure, *sum);
+    if (wait.topic.empty() && wait.group.empty()) {
+      out.topics[topic].stalls_transactions = metadata::is_internal(topic);
+      return;
+    }
+    outages[wait.topic.empty() ? std::pair(wait.group, -1) : std::pair(topic, wait.partition)]
+        .append_range(without_batching(wait));
     if (wait.topic.empty()) return;
     for (const Impact::Stretch& one : wait.stretches)
       partitions[{topic, wait.partition}].push_back({one.from, one.to});
   });
+  add_stalled_writers(model, layout, impact, outages, out);
   for (const auto& [partition, periods] : partitions) {
     const std::int64_t ms = history::time_covered(periods).whole_ms();
     for (ClientImpact* sum : {&out.all, &out.topics[partition.first]}) {
@@ -311,7 +339,7 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.any_acked = outcome.impact.writes.records > 0;
   out.p99_write_ms = outcome.impact.writes.p99.whole_ms();
   out.p99_end_to_end_ms = outcome.impact.end_to_end.p99.whole_ms();
-  add_waits(outcome.impact, out);
+  add_waits(model, layout, outcome.impact, out);
   add_new_records(outcome.impact, out);
   add_settings(model, outcome.impact, out);
   out.all.lost = outcome.counts["lost"];

@@ -27,7 +27,7 @@ struct ClientImpact {
   std::int64_t not_stored = 0;        // records with acks=0
   std::int64_t explained_losses = 0;  // committed records, acknowledged or not
   std::string cause;                  // the main one of the longest wait
-  bool stalls_transactions = false;
+  bool stalls_transactions = false;   // only of an internal topic
 
   [[nodiscard]] std::int64_t missing() const { return lost + not_stored; }
   [[nodiscard]] std::int64_t longest_ms() const;
@@ -59,12 +59,15 @@ struct Measured {
   std::map<std::string, std::string> possible_losses;
   std::uint64_t digest = 0;
   ClientImpact all;
-  // Those with any impact. Offset commits count for __consumer_offsets, and transactions for
-  // __transaction_state unless they mostly waited for the former.
+  ClientImpact transactions;  // their waits, for whatever reason
+  // Those with any impact. Offset commits count for __consumer_offsets. A transaction counts for
+  // the topic that its client writes, and for the one that it mostly waited for, by default
+  // __transaction_state.
   std::map<std::string, ClientImpact> topics;
   std::int64_t failed = 0;  // records
   // As ClientImpact::partition_ms, without the time in which clients waited to fill a batch or
-  // fetch. The commits of a group or a transactional id count as one partition.
+  // fetch. The offset commits of a group count as one partition, and a transaction as all that
+  // its client writes.
   std::int64_t outage_ms = 0;
   std::string errors;  // why they failed
   // The counts of kMissed and kDisordered that are not 0. They do not fail a run.

@@ -30,11 +30,11 @@ class RiskFinder {
     for (const ReplicaIds& replicas : topic.assignment) {
       single = single || replicas.size() == 1;
       if (replicas.size() == 1) continue;
-      const bool needs_all = topic.min_insync_replicas >= std::ssize(replicas);
-      tight = tight || topic.min_insync_replicas == std::ssize(replicas);
-      above = above || topic.min_insync_replicas > std::ssize(replicas);
+      const std::int64_t needed = topic.min_isr_of(replicas);
+      tight = tight || needed == std::ssize(replicas);
+      above = above || needed > std::ssize(replicas);
       one_rack = one_rack || survivors(replicas) == 0;
-      few = few || (!needs_all && survivors(replicas) < topic.min_insync_replicas);
+      few = few || (needed < std::ssize(replicas) && survivors(replicas) < needed);
     }
     std::vector<std::string> out;
     if (single) out.emplace_back("replication factor 1");
@@ -65,6 +65,7 @@ class RiskFinder {
     std::vector<std::string> changes;
     if (topic.min_insync_replicas >= factor && factor > 2) {
       topic.min_insync_replicas = factor - 1;
+      topic.lower_min_isr.clear();
       changes.push_back(fmt::format("min.insync.replicas={}", factor - 1));
     }
     bool moved = false;

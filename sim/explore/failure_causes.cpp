@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "engine/metadata/partition.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/scenario/counts.hpp"
 
@@ -98,6 +99,12 @@ std::string causes_of_failure(const run::Outcome& outcome, const scenario::Expec
   for (const auto& limit : expect.at_most) {
     if (exceeds(outcome.counts, limit)) out += "; exceeded" + cause_of_excess(outcome, limit.first);
   }
+  // An internal topic has other replicas and settings, so its loss is another failure.
+  if (std::ranges::any_of(outcome.explained, [&outcome](const checkers::ExplainedLoss& loss) {
+        const auto topic = outcome.topic_names.find(loss.partition.topic);
+        return topic != outcome.topic_names.end() && !metadata::is_internal(topic->second);
+      }))
+    out += "; clients' records lost";
   if (outcome.verdict != run::Verdict::kInconclusive) return out;
   const Impact& impact = outcome.impact;
   return out + "; inconclusive" +

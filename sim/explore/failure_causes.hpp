@@ -16,8 +16,8 @@ namespace logarium::explore {
 [[nodiscard]] bool exceeds(const std::map<std::string, std::int64_t>& counts,
                            const std::pair<const std::string, std::int64_t>& limit);
 
-// For a run without a violation: the cause behind each exceeded limit, and that of the longest wait
-// that had not ended. Each begins with "; ".
+// For a run without a violation: the cause behind each exceeded limit, whether a client's topic has
+// lost records, and the cause of the longest wait that had not ended. Each begins with "; ".
 [[nodiscard]] std::string causes_of_failure(const run::Outcome& outcome,
                                             const scenario::Expect& expect);
 

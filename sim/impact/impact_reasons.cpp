@@ -161,6 +161,13 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
         (!known->cause.advice.setting.empty() || known->cause.why == Why::kRefused) &&
         !phase->cause.advice.setting.empty())
       known->cause.advice = phase->cause.advice;
+    // A follower backs off for a moment when its fetch has timed out.
+    if (known->cause.why == Why::kFollower && known->cause.advice.setting.empty() &&
+        phase->cause.advice.setting == "replica.lag.time.max.ms" &&
+        (known->lasted - (phase->to - phase->from)) * 10 < phase->to - phase->from) {
+      known->cause.advice = phase->cause.advice;
+      applied = {};
+    }
     // Replicas come back one after the other. The advice is the ISR's size during most of the wait.
     if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > applied &&
         (phase->cause.advice.other < known->cause.advice.other ||

@@ -281,6 +281,10 @@ std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
     if (link == world::Obstacle::kDeadConnection && !trouble)
       return Cause{.why = Why::kMarkersDropped, .node = to, .peer = from};
     if (trouble) return trouble;
+    const auto due = clues_.due.find(transaction_ref(transactional_id));
+    if (link == world::Obstacle::kDelay && due != clues_.due.end() && due->second.decided &&
+        scene_.world.now() - due->second.at > kBehind)
+      return Cause{.why = Why::kMarkersDelayed, .node = to, .peer = from};
   }
   return std::nullopt;
 }
@@ -298,7 +302,7 @@ std::optional<Cause> Blame::unverified(const Request& request,
       obstacle(*leader, *coordinator) != world::Obstacle::kNone) {
     // The same link may hold up the markers of the transaction before.
     if (const auto markers = failing_markers(transactional_id);
-        markers && markers->why == Why::kMarkersDropped)
+        markers && (markers->why == Why::kMarkersDropped || markers->why == Why::kMarkersDelayed))
       return markers;
     const Cause own{Why::kUnverified, leader};
     return not_replaced(request, *state, own).value_or(own);

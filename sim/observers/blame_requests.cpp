@@ -412,7 +412,9 @@ Cause Blame::of_lookup(const Request& request) const {
             shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
                     request.config->socket_connection_setup_timeout_max_ms, 1000)};
   }
-  if (auto cause = needed ? silent(request.client, *needed) : std::nullopt) return *cause;
+  // The request may have gone to that broker's bootstrap address.
+  if (auto cause = needed ? silent(request.client, *needed) : std::nullopt)
+    return asked ? *cause : with_timeout(*cause);
   // It is connecting, or asks a bootstrap address.
   if (!asked && (blocker.asked || !reaches_any(request.client))) {
     for (const NodeIndex any : scene_.driver.roster().brokers) {

@@ -197,6 +197,9 @@ constexpr WhyRow kWhyRows[] = {
      "the link from coordinator {peer} to {node} is cut, or has not recovered, so the transaction "
      "markers do not arrive",
      kHides},
+    {Why::kMarkersDelayed, "markers not written",
+     "the transaction markers from coordinator {peer} to {node}, or their responses, are delayed",
+     kHides},
     {Why::kStaleIsr, "followers do not answer",
      "the leader waits for follower {node}, which has left the ISR: the controller's updates "
      "have not reached leader {peer}",

@@ -106,6 +106,7 @@ enum class Why : std::uint8_t {
   kMarkersRefused,
   kMarkersDropped,
   kMarkersCutOff,
+  kMarkersDelayed,
   kStaleIsr,
   kLeaderCannotFetch,
   kQuorumSplit,

@@ -432,6 +432,7 @@ void ClientFeed::look(const Scene& scene) {
       look_at_producer(scene, NodeIndex(i), *client.writer);
     }
     if (client.processes_since) follow_poll(scene, NodeIndex(i), client);
+    if (client.processes_since || !client.held.empty()) follow_pause(scene, NodeIndex(i), client);
     if (client.commits_since)
       commit_waiter(NodeIndex(i)).waits(*client.commits_since, scene.world.now());
   }

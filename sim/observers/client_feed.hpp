@@ -65,8 +65,9 @@ class ClientFeed {
     std::size_t polls = 0, abandoned = 0;
     std::vector<std::pair<PartitionRef, history::Range>> last_poll;
     std::uint64_t begun_before_poll = 0;
-    std::set<PartitionRef> without_offset;    // its coordinator had none to tell
-    std::optional<history::Period> refusing;  // all of its records, as too large
+    std::map<PartitionRef, history::Range> held;  // of that poll, while a pause keeps it from them
+    std::set<PartitionRef> without_offset;        // its coordinator had none to tell
+    std::optional<history::Period> refusing;      // all of its records, as too large
     std::optional<Instant> commits_since;
     std::optional<Instant> ended;            // its last process
     Duration was_down;                       // before its present one
@@ -102,6 +103,8 @@ class ClientFeed {
 
   void count_sent(const workload::History& own, NodeIndex node, Instant now);
   void abandon_poll(const Scene& scene, NodeIndex node, Client& client);
+  void give_back(const Scene& scene, NodeIndex node, PartitionRef ref, const history::Range& range);
+  void follow_pause(const Scene& scene, NodeIndex node, Client& client);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
   void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,
                 Instant now);

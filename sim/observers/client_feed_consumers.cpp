@@ -62,15 +62,39 @@ void ClientFeed::abandon_poll(const Scene& scene, NodeIndex node, Client& client
     if (!repeats) history_.abandoned(*client.reader, ref, range);
     unprocessed.try_emplace(ref, range).first->second.next = range.next;
   }
-  for (const auto& [ref, range] : unprocessed) {
-    const checkers::GroupPartition* own = stored_by(scene, history_.readers()[*client.reader], ref);
-    const history::Reading& reading = *history_.reading(*client.reader, ref);
-    // Another member may have taken them over from one that hung.
-    const bool taken = reading.last_position > range.from ||
-                       (own != nullptr && !own->owners.empty() && own->owners.back().node != node);
-    if (!taken && (own == nullptr || own->committed() <= range.from))
-      history_.given_back(*client.reader, ref, range, scene.world.now());
+  client.held.clear();
+  for (const auto& [ref, range] : unprocessed) give_back(scene, node, ref, range);
+}
+
+void ClientFeed::give_back(const Scene& scene, NodeIndex node, PartitionRef ref,
+                           const history::Range& range) {
+  const history::ReaderId reader = *clients_[node.value()].reader;
+  const checkers::GroupPartition* own = stored_by(scene, history_.readers()[reader], ref);
+  // Another member may have taken them over from one that hung.
+  const bool taken = history_.reading(reader, ref)->last_position > range.from ||
+                     (own != nullptr && !own->owners.empty() && own->owners.back().node != node);
+  if (!taken && (own == nullptr || own->committed() <= range.from || scene.world.paused(node)))
+    history_.given_back(reader, ref, range, scene.world.now());
+}
+
+// The records of a paused member wait from the time at which it would have finished them.
+void ClientFeed::follow_pause(const Scene& scene, NodeIndex node, Client& client) {
+  if (!scene.world.paused(node)) {
+    for (const auto& [ref, range] : std::exchange(client.held, {})) {
+      const history::Reading& reading = *history_.reading(*client.reader, ref);
+      if (reading.next < range.next && reading.furthest == range.next)
+        history_.goes_on_at(*client.reader, ref, range.next, scene.world.now());
+    }
+    return;
   }
+  const auto* member =
+      dynamic_cast<const workload::GroupConsumerApplication*>(scene.world.application(node));
+  if (member == nullptr || !member->holds_records() || !client.held.empty() ||
+      overdue_by_pause(scene.world, node).ns == 0)
+    return;
+  for (const auto& [ref, range] : client.last_poll)
+    client.held.try_emplace(ref, range).first->second.next = range.next;
+  for (const auto& [ref, range] : client.held) give_back(scene, node, ref, range);
 }
 
 void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {

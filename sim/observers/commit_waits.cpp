@@ -47,6 +47,12 @@ std::optional<world::NodeIndex> awaited(const world::World& world,
 
 }  // namespace
 
+Duration overdue_by_pause(const world::World& world, world::NodeIndex node) {
+  if (!world.paused(node)) return {};
+  const Instant now = world.clock(node).monotonic;
+  return now - std::min(now, world.application(node)->next_deadline());
+}
+
 void CommitWaits::finish(OfId& id) const {
   for (const auto& [from, to] : std::exchange(id.idle, {})) {
     if (from - id.present->from > least_)
@@ -139,6 +145,13 @@ void CommitWaits::look(const world::World& world, world::NodeIndex node, Instant
 }
 
 void CommitWaits::pass_time(const world::World& world) {
+  for (auto& [node, client] : clients_) {
+    const Duration overdue = overdue_by_pause(world, node);
+    const workload::TransactionHistory& made = *world.application(node)->transaction_history();
+    if (overdue.ns == 0 || !made.open() || std::exchange(client.waited, true)) continue;
+    std::optional<Wait>& wait = ids_[made.transactional_id()].present;
+    if (!wait) wait = Wait{world.now() - overdue, world.now(), node};
+  }
   for (auto& [name, id] : ids_) {
     if (id.present && clients_[id.present->client].waited) id.present->to = world.now();
     const std::optional<world::NodeIndex> node = awaited(world, id.with_load);

@@ -18,6 +18,9 @@
 
 namespace logarium::run {
 
+// For how long a pause has kept the client's application from a step that is due; 0 if it has not.
+[[nodiscard]] Duration overdue_by_pause(const world::World& world, world::NodeIndex node);
+
 class CommitWaits {
  public:
   struct Wait {

@@ -27,8 +27,7 @@ void GroupConsumerApplication::enter(Instant now, Calls& out) {
 }
 
 void GroupConsumerApplication::ended(const Now& now) {
-  const bool unfinished = works() || (task_ == Task::kCommitting && next_ == Next::kProcess);
-  if (unfinished) group_.abandoned(polls_);
+  if (holds_records()) group_.abandoned(polls_);
   group_.process_ended(now.monotonic);
   using_ = used_ = {};
   asked_at_ = {};

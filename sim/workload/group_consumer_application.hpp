@@ -67,6 +67,10 @@ class GroupConsumerApplication : public Application {
   }
   // Whether it waits for records, and owes the group no commit.
   [[nodiscard]] bool idle() const { return task_ == Task::kPolling && !owes_commit(); }
+  // Whether it has records of its last poll that it has not finished.
+  [[nodiscard]] bool holds_records() const {
+    return works() || (task_ == Task::kCommitting && next_ == Next::kProcess);
+  }
   // The time between its last poll and the next one, as far as it is known; 0 while it polls.
   [[nodiscard]] Duration poll_gap(Instant now) const {
     return idle() ? Duration{} : (done_at_ == kNever ? now : std::max(now, done_at_)) - polled_at_;

@@ -41,6 +41,40 @@ class Drill(Case):
             self.assertNotIn('no client has transactions', text)
         self.assertIn('no client has transactions', report('disk', '--no-advice', **layout))
 
+    def test_a_stalled_transaction_counts_for_its_topic_and_not_for_a_healthy_log(self):
+        def failures(log, pay):
+            done = call(['drill'], {
+                'cluster': {'brokers': 4, 'racks': ['a', 'a', 'b', 'c']},
+                'topics': [{**TWO, 'name': '__transaction_state', 'partitions': 1,
+                            'assignment': [log]},
+                           {**TWO, 'partitions': 6, 'assignment': [pay] * 6}],
+                'clients': [producer(rate='12/s', keys={'uniform': [0, 999]},
+                                     **{'transaction duration': '100ms'})],
+            }, '--json', '--no-advice', '--only', 'rack')
+            return json.loads(done.stdout)['failures']
+        worst = failures([1, 2, 3], [3, 4, 1])[0]
+        self.assertEqual(worst['name'], 'rack-a')
+        self.assertAlmostEqual(worst['outage_s'], 6 * 60, delta=20)
+        for topic in 't', '__transaction_state':
+            self.assertAlmostEqual(worst['topics'][topic]['commits_s'], 60, delta=3)
+        worst = next(one for one in failures([1, 2, 3], [3, 4]) if one['name'] == 'rack-c')
+        self.assertEqual(list(worst['topics']), ['t'])
+
+    def test_an_unused_transaction_log_has_its_own_min_isr(self):
+        log = {'name': '__transaction_state', 'assignment': [[1, 2, 3]]}
+        for min_isr in 1, 2:
+            cluster = {'racks': ['a', 'a', 'b'],
+                       'config': {'transaction.state.log.min.isr': min_isr}}
+            text = report('disk', '--no-advice', '--for', '5s', cluster=cluster,
+                          topics=[{'name': 't'}, log])
+            self.assertEqual('__transaction_state: too few' in text, min_isr == 2, text)
+
+    def test_a_brokers_min_isr_puts_only_its_own_partitions_at_risk(self):
+        cluster = {'per broker': [{'broker': 2, 'config': {'min.insync.replicas': 2}}]}
+        text = report('disk', '--no-advice', '--for', '5s', cluster=cluster,
+                      topics=[{'name': 't', 'assignment': [[1, 2], [2, 3], [3, 1]]}])
+        self.assertIn('in       t-0, t-1\n', text)
+
     def test_a_fix_that_makes_more_partitions_wait_says_so(self):
         def advice(min_isr):
             return report('broker', topics=[{'name': 't', 'assignment': [[1], [2]]}],

@@ -33,6 +33,13 @@ class Transactions(Case):
         self.assertAlmostEqual(wait['total_s'], 30, delta=1)
         self.assertEqual(wait['causes'][0]['why'], 'markers not written')
 
+    def test_nor_is_a_delayed_one(self):
+        late = {'api': 'WriteTxnMarkers', 'messages': 'request', 'by': '20s'}
+        wait = longest('without_commits', fault(10, 'latency', late, 15), clients=[TRANSACTIONAL])
+        self.assertAlmostEqual(wait['total_s'], 20, delta=1)
+        self.assertEqual(wait['causes'][0]['why'], 'markers not written')
+        self.assertIn('delayed', wait['causes'][0]['text'])
+
     def test_a_former_coordinator_is_named_and_not_the_error_before(self):
         topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
             ('in', [1, 2, 3]), ('out', [2, 1]), ('__consumer_offsets', [2, 1]),
@@ -44,6 +51,28 @@ class Transactions(Case):
                                 copier(processing={'per poll': '200ms'})])
         self.assertGreater(wait['total_s'], 45)
         self.assertIn('still asks broker-3', wait['causes'][0]['text'])
+
+
+class Timeouts(Case):
+    def advice(self, trouble, *clients):
+        topic = TOPICS[0] | {'config': {'min.insync.replicas': 2}}
+        result = run('--explain', topics=[topic], faults=[trouble], duration='80s', clients=clients)
+        (one,) = result['experiments']
+        self.assertGreater(one['before_s'], 29)
+        self.assertLess(one['after_s'], 10)
+        return one['setting']
+
+    def test_a_clients_first_requests_wait_for_its_request_timeout(self):
+        for api, client in (('Metadata', producer(rate='20/s', start='2s')),
+                            ('InitProducerId', producer(rate='20/s', start='2s'))):
+            self.assertEqual(self.advice(lost('0s', api), client), 'request.timeout.ms', api)
+        self.assertEqual(self.advice(lost('0s', 'FindCoordinator'), producer(rate='20/s'),
+                                     member(start='2s')), 'request.timeout.ms')
+
+    def test_a_follower_without_a_response_would_leave_the_isr_sooner(self):
+        trouble = lost('10s', 'Fetch')
+        trouble['filter'] |= {'from': 'broker(3)', 'to': 'broker(1)'}
+        self.assertEqual(self.advice(trouble, producer(rate='20/s')), 'replica.lag.time.max.ms')
 
 
 class Markers(Case):

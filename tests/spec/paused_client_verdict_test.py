@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Waits of clients that are paused with work in hand. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import Case, member, producer, run
+
+
+class LastRecord(Case):
+    """The only record is polled at 10 s, and takes until 15 s."""
+
+    def paused(self, seconds, *others, commit='after processing'):
+        worker = member(name='w', commit=commit, processing={'per poll': '5s'})
+        return run(clients=[producer(rate='1000/s', start='10s', records=1), worker, *others],
+                   faults=[fault(11, 'pause', 'client(w-1)', seconds)],
+                   phases=[{'chaos': '90s'}, {'heal': 'all'}, {'quiesce': '100s'}])
+
+    def test_it_waits_until_the_member_goes_on(self):
+        for commit in 'after processing', 'before processing':
+            result = self.paused(20, commit=commit)
+            self.wait(result, 'without_reads', 15.5, 16.5, 'member hangs')
+            self.assertEqual((result['counts']['lag'], result['counts']['skipped']), (0, 0))
+
+    def test_it_waits_until_another_member_takes_over(self):
+        result = self.paused(70, member(name='v', commit='after processing', start='12s'))
+        self.wait(result, 'without_reads', 37, 44, 'member hangs', 'session.timeout.ms')
+
+    def test_a_pause_that_delays_nothing_is_no_wait(self):
+        self.assertEqual(self.paused(3)['availability']['without_reads'], [])
+
+
+class Transactions(Case):
+    def waits(self, length, at):
+        writer = producer(name='x', rate='0.1/s', **{'transaction duration': length})
+        return run(clients=[writer], faults=[fault(at, 'pause', 'client(x-1)', 30)],
+                   duration='80s')
+
+    def test_an_open_one_waits_from_when_its_commit_is_due(self):
+        self.wait(self.waits('5s', 12), 'without_commits', 26.5, 27.5, 'client paused')
+
+    def test_a_pause_between_two_is_no_wait_for_a_commit(self):
+        self.assertEqual(self.waits('1s', 12)['availability']['without_commits'], [])
+
+
+if __name__ == '__main__':
+    unittest.main()
