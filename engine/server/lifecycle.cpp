@@ -79,7 +79,7 @@ void BrokerLifecycle::set_controller(rpc::Port& port, std::optional<NodeId> cont
   if (controller_ == controller) return;
   controller_ = controller;
   failures_ = 0;
-  if (controller_) schedule(port, Duration{});
+  if (controller_) schedule(port, std::max(Duration{}, paused_until_ - port.step.now()));
 }
 
 void BrokerLifecycle::metadata_applied(rpc::Port& port, Offset next) {
@@ -148,7 +148,7 @@ void BrokerLifecycle::send_registration(rpc::Port& port) {
   in_flight_ = true;
   port.send({*controller_, rpc::Lane::kControl, 0}, std::move(request),
             {Machine::kLifecycle, static_cast<std::uint8_t>(Ask::kRegister), 0, 0},
-            {.timeout = session_ / 2});
+            {.timeout = interval_});
 }
 
 void BrokerLifecycle::send_heartbeat(rpc::Port& port) {
@@ -162,12 +162,16 @@ void BrokerLifecycle::send_heartbeat(rpc::Port& port) {
   in_flight_ = true;
   port.send({*controller_, rpc::Lane::kControl, 0}, std::move(request),
             {Machine::kLifecycle, static_cast<std::uint8_t>(Ask::kHeartbeat), 0, 0},
-            {.timeout = session_ / 2});
+            {.timeout = interval_});
 }
 
 void BrokerLifecycle::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   in_flight_ = false;
-  if (reply.outcome != rpc::Outcome::kAnswered) {
+  if (reply.outcome == rpc::Outcome::kTimedOut) {
+    again_ = false;
+    paused_until_ = port.step.now() + interval_;
+    schedule(port, interval_);
+  } else if (reply.outcome != rpc::Outcome::kAnswered) {
     retry_later(port);
   } else if (static_cast<Ask>(reply.cookie.what) == Ask::kRegister) {
     registration_answered(port, reply);
@@ -242,6 +246,7 @@ void BrokerLifecycle::describe(StateVisitor& v) const {
   visit(v, "in flight", in_flight_);
   visit(v, "again", again_);
   visit(v, "failures", failures_);
+  visit(v, "paused until", paused_until_);
 }
 
 }  // namespace logarium::server

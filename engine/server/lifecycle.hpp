@@ -11,9 +11,10 @@
 //   kPendingControlledShutdown kShuttingDown (controller lets us go)
 //
 // One request to the controller is in flight at a time. A heartbeat goes out every
-// broker.heartbeat.interval.ms, and at once when something changed. A request that the controller
-// refused is repeated after the interval, as in Kafka; one that did not reach the active controller
-// after an exponential backoff (from 100 ms by default) up to the interval.
+// broker.heartbeat.interval.ms, and at once when something changed. As in Kafka, that interval is
+// also the timeout of a request, and the pause after one that timed out or was refused. A broken
+// connection or NOT_CONTROLLER is followed by an exponential backoff (from 100 ms by default) up to
+// the interval.
 
 #include <cstdint>
 #include <optional>
@@ -109,6 +110,7 @@ class BrokerLifecycle {
   bool in_flight_ = false;
   bool again_ = false;  // something changed while a request was in flight
   std::int32_t failures_ = 0;
+  Instant paused_until_{0};  // after a timeout; a new controller does not shorten the pause
   TimerHandle next_request_;
   TimerHandle give_up_;
   std::optional<Event> event_;
