@@ -91,7 +91,8 @@ void Verifier::send(rpc::Port& port, NodeId coordinator) {
 void Verifier::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   Channel& channel = channels_.at(reply.from.node);
   if (reply.body == nullptr) {
-    // Their producers ask again, and by then another broker may coordinate.
+    // Kafka fails these too: its send thread drops a request whose connection is in reconnect
+    // backoff (InterBrokerSendThread.checkDisconnects).
     for (const Question& question : std::exchange(channel.queued, {}))
       fail(question, ErrorCode::kNetworkException);
   } else {
