@@ -211,21 +211,17 @@ void Quorum::settle(rpc::Port& port) {
       run_unattached(port);
     } else if (const auto* prospective = std::get_if<Prospective>(&role_)) {
       if (prospective->tally.won(options_.voters)) {
-        become_candidate(port, prospective->failures);
+        become_candidate(port);
       } else if (prospective->tally.lost(options_.voters)) {
         give_up_pre_vote(port);
       } else {
         ask_votes(port, prospective->tally, note::QuorumRole::kProspective);
       }
-    } else if (auto* candidate = std::get_if<Candidate>(&role_)) {
-      if (candidate->backing_off) return;
+    } else if (const auto* candidate = std::get_if<Candidate>(&role_)) {
+      // A rejected candidate waits for the rest of its election timeout, as in Kafka since 4.1.
       if (candidate->tally.won(options_.voters)) {
         become_leader(port);
-      } else if (candidate->tally.lost(options_.voters)) {
-        candidate->backing_off = true;
-        port.step.rearm(role_timer_, backoff(port, candidate->failures),
-                        cookie_of(What::kRoleTimer, role_number_));
-      } else {
+      } else if (!candidate->tally.lost(options_.voters)) {
         ask_votes(port, candidate->tally, note::QuorumRole::kCandidate);
       }
     } else if (std::get_if<Leader>(&role_) != nullptr) {

@@ -193,17 +193,17 @@ class Quorum {
   void note_role(rpc::Port& port);
   void become_unattached(rpc::Port& port, QuorumEpoch epoch, ElectionTimer timer);
   void become_follower(rpc::Port& port, QuorumEpoch epoch, NodeId leader);
-  void become_candidate(rpc::Port& port, std::uint32_t failures);
+  void become_candidate(rpc::Port& port);
   void become_leader(rpc::Port& port);
   void become_resigned(rpc::Port& port, std::vector<ReplicaKey> successors);
-  void campaign(rpc::Port& port, std::uint32_t failures);
+  void campaign(rpc::Port& port);
   void give_up_pre_vote(rpc::Port& port);
   // What a message says about leader and epoch. False when it contradicts what this member knows.
   bool learn(rpc::Port& port, const LeaderAndEpoch& told);
   void on_role_timer(rpc::Port& port);
   void hasten_first_election(rpc::Port& port);
   [[nodiscard]] Duration election_timeout(rpc::Port& port) const;
-  [[nodiscard]] Duration backoff(rpc::Port& port, std::uint32_t failures) const;
+  [[nodiscard]] Duration backoff(rpc::Port& port, std::uint32_t place) const;
   [[nodiscard]] Duration fetch_timeout() const;
 
   // ---- quorum_votes.cpp: Vote, BeginQuorumEpoch, EndQuorumEpoch

@@ -11,7 +11,6 @@
 namespace logarium::raft {
 namespace {
 
-// Kafka: RESIGN/BINARY exponential backoff of elections starts here.
 constexpr Duration kBackoffFirst = milliseconds(100);
 constexpr std::uint32_t kElectionBackoffDoublingsMax = 10;
 // "No timeout": a role that ends by a message only.
@@ -28,11 +27,11 @@ Duration Quorum::fetch_timeout() const {
   return milliseconds(options_.config.controller_quorum_fetch_timeout_ms);
 }
 
-// Random, its bound doubling with every election lost in a row, and capped.
-Duration Quorum::backoff(rpc::Port& port, std::uint32_t failures) const {
+// The wait of a resigned leader's successor: random, with a bound that doubles with each place.
+Duration Quorum::backoff(rpc::Port& port, std::uint32_t place) const {
   const Duration cap = milliseconds(options_.config.controller_quorum_election_backoff_max_ms);
   const Duration bound =
-      kBackoffFirst * (std::int64_t{1} << std::min(failures, kElectionBackoffDoublingsMax));
+      kBackoffFirst * (std::int64_t{1} << std::min(place, kElectionBackoffDoublingsMax));
   return port.step.random().between(milliseconds(1),
                                     std::max(milliseconds(1), std::min(bound, cap)));
 }
@@ -132,9 +131,8 @@ void Quorum::become_follower(rpc::Port& port, QuorumEpoch epoch, NodeId leader) 
   become(port, std::move(follower), next, fetch_timeout());
 }
 
-void Quorum::become_candidate(rpc::Port& port, std::uint32_t failures) {
+void Quorum::become_candidate(rpc::Port& port) {
   Candidate candidate;
-  candidate.failures = failures;
   candidate.tally.granted.insert(options_.self.id);
   become(port, std::move(candidate),
          ElectionState{election_.epoch.next(), options_.self, std::nullopt},
@@ -162,14 +160,13 @@ void Quorum::become_resigned(rpc::Port& port, std::vector<ReplicaKey> successors
 }
 
 // With pre-vote the epoch stays until a majority would vote for us (rule pre-vote, KIP-996).
-void Quorum::campaign(rpc::Port& port, std::uint32_t failures) {
+void Quorum::campaign(rpc::Port& port) {
   if (leaving_ || !is_voter()) return;
   if (!options_.rules.on(Rule::kPreVote) || options_.voters.size() == 1) {
-    become_candidate(port, failures);
+    become_candidate(port);
     return;
   }
   Prospective prospective;
-  prospective.failures = failures;
   prospective.tally.granted.insert(options_.self.id);
   become(port, std::move(prospective), election_, election_timeout(port));
 }
@@ -204,12 +201,12 @@ bool Quorum::learn(rpc::Port& port, const LeaderAndEpoch& told) {
 
 void Quorum::on_role_timer(rpc::Port& port) {
   if (std::get_if<Unattached>(&role_) != nullptr) {
-    campaign(port, 0);
+    campaign(port);
   } else if (std::get_if<Prospective>(&role_) != nullptr) {
     give_up_pre_vote(port);
-  } else if (const auto* candidate = std::get_if<Candidate>(&role_)) {
+  } else if (std::get_if<Candidate>(&role_) != nullptr) {
     MARK("raft: an election times out");
-    campaign(port, candidate->failures + 1);
+    campaign(port);
   } else if (const auto* leader = std::get_if<Leader>(&role_)) {
     MARK("raft: a leader loses its majority");
     become_resigned(port, leader->progress.successors());
@@ -218,7 +215,7 @@ void Quorum::on_role_timer(rpc::Port& port) {
   } else if (std::get_if<Follower>(&role_) != nullptr) {
     // An observer asks other voters where the leader is (run_follower).
     if (is_voter()) {
-      campaign(port, 0);
+      campaign(port);
     } else {
       ++fetching_.failures;
       port.step.rearm(role_timer_, fetch_timeout(), cookie_of(What::kRoleTimer, role_number_));
@@ -241,7 +238,7 @@ void Quorum::opened(rpc::Port& port) {
     MARK("raft: the log is ahead of the stored epoch");
     become_unattached(port, store_.end().epoch, ElectionTimer::kAnew);
   } else if (options_.voters.size() == 1 && is_voter()) {
-    become_candidate(port, 0);
+    become_candidate(port);
   } else if (led && options_.rules.on(Rule::kResignAfterRestart)) {
     // What it appended last may be gone; the same offsets of this epoch must never be written
     // anew (KAFKA-10527).

@@ -19,16 +19,9 @@ void Tally::describe(StateVisitor& v) const {
 
 void Unattached::describe(StateVisitor&) const {}
 
-void Prospective::describe(StateVisitor& v) const {
-  visit(v, "tally", tally);
-  visit(v, "failures", failures);
-}
+void Prospective::describe(StateVisitor& v) const { visit(v, "tally", tally); }
 
-void Candidate::describe(StateVisitor& v) const {
-  visit(v, "tally", tally);
-  visit(v, "failures", failures);
-  visit(v, "backing off", backing_off);
-}
+void Candidate::describe(StateVisitor& v) const { visit(v, "tally", tally); }
 
 void Leader::describe(StateVisitor& v) const {
   visit(v, "progress", progress);

@@ -13,7 +13,7 @@
 //                                                                   else Unattached
 //                BeginQuorumEpoch of this epoch                     Follower
 //   Candidate    majority of votes                                  Leader
-//                majority refused (after a backoff), or timeout     Prospective
+//                election timeout, also if a majority refused       Prospective
 //                leader of this epoch learned                       Follower
 //   Leader       no majority fetched in time, or resign()           Resigned
 //   Follower     fetch timeout (voter)                              Prospective, same epoch
@@ -65,14 +65,11 @@ struct Unattached {
 // Asks for pre-votes (KIP-996).
 struct Prospective {
   Tally tally;
-  std::uint32_t failures = 0;  // elections lost in a row
   void describe(StateVisitor& v) const;
 };
 
 struct Candidate {
   Tally tally;
-  std::uint32_t failures = 0;
-  bool backing_off = false;  // lost; waits before it tries again
   void describe(StateVisitor& v) const;
 };
 

@@ -47,6 +47,30 @@ void require_no_violation(Cluster& c) {
   REQUIRE((violations.empty() ? "" : violations.front()) == "");
 }
 
+TEST_CASE("a candidate that a majority rejects waits for the rest of its election timeout") {
+  ClusterOptions options;
+  options.rules.switch_off(Rule::kPreVote);
+  options.config.controller_quorum_election_backoff_max_ms = 1;
+  Cluster c(options);
+  settle(c);
+  const int behind = follower_of(c);
+  c.isolate(behind);
+  REQUIRE(c.append("second").has_value());
+  QuorumEpoch epoch = c.quorum(behind).epoch();
+  const auto campaigns_again = [&] {
+    return c.quorum(behind).role() == note::QuorumRole::kCandidate &&
+           c.quorum(behind).epoch() > epoch;
+  };
+  REQUIRE(c.run_until(campaigns_again));
+  c.heal();  // both other voters have a longer log
+  do {
+    epoch = c.quorum(behind).epoch();
+    REQUIRE_FALSE(c.run_until(campaigns_again, milliseconds(99)));
+  } while (c.run_until(campaigns_again, seconds(1)));
+  CHECK(c.quorum(behind).role() == note::QuorumRole::kFollower);
+  require_no_violation(c);
+}
+
 }  // namespace
 
 TEST_CASE("three voters elect a leader that commits a record") {
