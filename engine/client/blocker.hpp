@@ -54,6 +54,7 @@ struct Blocker {
   std::optional<NodeId> asked = {};  // with kLookup and kProducerId, until that broker responds
   bool heartbeats = false;           // a classic member keeps its session alive
   bool commits_first = false;        // a rebalance waits for its offset commit
+  bool closes = false;               // a consumer that was told to stop waits for its last commit
   bool all_acks = false;             // the unanswered Produce of a real client has acks=all
 
   // The state of a connection: kNothing when it is up and idle.

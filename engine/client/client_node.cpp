@@ -134,6 +134,7 @@ void OneClient::drain(StepContext& step) {
   for (;;) {
     if (const auto reply = outbound.next_reply()) {
       if (metadata.on_reply(port, *reply)) continue;
+      metadata.use_free_slot(port);
       std::visit([&](auto& m) { m.on_reply(c, *reply); }, machine);
     } else if (const auto change = outbound.next_change()) {
       metadata.on_connection(port, *change);  // as in Kafka its request goes first
@@ -365,8 +366,10 @@ Blocker ClientNode::read_blocker(std::optional<PartitionRef> partition, Instant 
   const auto* consumer = std::get_if<Consumer>(&state_->main.machine);
   if (consumer == nullptr) return {};
   const Outlook view{state_->main.outbound, state_->main.metadata, now};
-  return with_shared_causes(
-      partition ? consumer->blocker(view, *partition) : consumer->coordinator_blocker(view), view);
+  Blocker out =
+      partition ? consumer->blocker(view, *partition) : consumer->coordinator_blocker(view);
+  out.closes = state_->closing && !consumer->closed();
+  return with_shared_causes(std::move(out), view);
 }
 
 bool ClientNode::buffer_is_full() const {

@@ -211,6 +211,7 @@ void Consumer::raise_denied_topics(Context& c) {
 }
 
 void Consumer::poll(Context& c, CommandId id, const Poll& call) {
+  if (group_ && group_->closing != GroupSide::Closing::kNo) return;
   if (waiting_) {
     c.step().act(Answer{waiting_->id, std::make_shared<PollResult>()});
   }

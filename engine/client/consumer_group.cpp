@@ -153,6 +153,8 @@ void Consumer::close(Context& c, Duration within) {
     const auto dealt_with = consumed(waiting_ ? Consumed::kGiven : Consumed::kDealtWith);
     g.commits.add(Purpose::kClosing, std::nullopt, dealt_with, c.now() + within);
   }
+  // The application is in close(), so no poll returns any more.
+  waiting_.reset();
   run(c);
 }
 

@@ -85,6 +85,10 @@ class Metadata {
   bool on_reply(rpc::Port& port, const rpc::Reply& reply);
   bool on_timer(rpc::Port& port, Cookie cookie);
   void on_connection(rpc::Port& port, const rpc::ConnectionChange& change);
+  // Another request has ended. As in Kafka, one of its own that is due goes before the next.
+  void use_free_slot(rpc::Port& port) {
+    if (trying_since_ != kNever) maybe_send(port);
+  }
 
   // When it sends its next request.
   [[nodiscard]] Instant due() const;

@@ -13,7 +13,8 @@ inline constexpr Row<B> kServer[] = {
      "1..", "How long a follower goes without a successful fetch before it starts an election.",
      Traits{.kafka_allowed = "0.."}},
     {"controller.quorum.election.backoff.max.ms", &B::controller_quorum_election_backoff_max_ms,
-     kInt, "1000", "1..", "Maximum backoff after a lost election.", Traits{.kafka_allowed = "0.."}},
+     kInt, "1000", "1..", "Maximum wait of a resigned leader's successor.",
+     Traits{.kafka_allowed = "0.."}},
     {"controller.quorum.append.linger.ms", &B::controller_quorum_append_linger_ms, kInt, "25",
      "0..", "How long the quorum leader gathers records before it writes them."},
     {"controller.quorum.request.timeout.ms", &B::controller_quorum_request_timeout_ms, kInt, "2000",
@@ -60,16 +61,16 @@ inline constexpr Row<B> kServer[] = {
      kRemoved},
     {"logarium.lifecycle.retry.backoff.ms", &B::logarium_lifecycle_retry_backoff_ms, kLong, "100",
      "1..",
-     "Initial backoff before retrying a registration or heartbeat that did not reach the active "
-     "controller; it doubles up to broker.heartbeat.interval.ms."},
+     "Initial backoff before retrying a registration or heartbeat after a broken connection or "
+     "NOT_CONTROLLER; it doubles up to broker.heartbeat.interval.ms."},
     {"logarium.registration.replace.silent", &B::logarium_registration_replace_silent, kBoolean,
      "false", "",
      "Whether a broker may register again before the session of its previous incarnation expires, "
      "if the active controller has not heard from that incarnation."},
     {"logarium.quick.restart.enable", &B::logarium_quick_restart_enable, kBoolean, "false", "",
      "Whether a graceful shutdown ends the broker's session at once. With false, as in Kafka, the "
-     "restarted broker registers only after broker.session.timeout.ms. `serve` and `lab` default "
-     "to true."},
+     "restarted broker registers only after broker.session.timeout.ms. With true a broker also "
+     "gets its first producer ids in advance. `serve` and `lab` default to true."},
     {"broker.rack", &B::broker_rack, kString, kNone, "", "The broker's rack; empty for none."},
     {"default.replication.factor", &B::default_replication_factor, kInt, "1", "1..32",
      "Default replication factor of new topics.", kAnyInKafka},

@@ -106,13 +106,16 @@ ErrorCode ConsumerGroup::begin(const Rules& rules, Draft& draft, const Heartbeat
   const std::string* holder = holder_of(request.instance_id);
   if (request.instance_id && joins && holder != nullptr) {
     const ConsumerMember& before = members_.at(*holder);
-    if (!before.is_classic() && before.reading.epoch != kLeavesForAWhile) {
+    if (before.is_classic() || before.reading.epoch == kLeavesForAWhile) {
+      MARK("group: a KIP-848 static member returns");
+      draft.replace(id_, *holder, before);
+      return ErrorCode::kNone;
+    }
+    // Since Kafka 4.4.1 the holder itself may join again, as after a lost response.
+    if (*holder != request.member_id) {
       MARK("group: an instance id is not released yet");
       return ErrorCode::kUnreleasedInstanceId;
     }
-    MARK("group: a KIP-848 static member returns");
-    draft.replace(id_, *holder, before);
-    return ErrorCode::kNone;
   }
   if (!joins) {
     const ErrorCode wrong = check_member(request.member_id, request.instance_id);

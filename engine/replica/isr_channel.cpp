@@ -13,6 +13,7 @@ using protocol::ErrorCode;
 
 void IsrChannel::set_controller(Env& env, std::optional<NodeId> controller) {
   controller_ = controller;
+  if (!target_) target_ = controller;
   send(env);
 }
 
@@ -26,7 +27,7 @@ void IsrChannel::submit(Env& env, Slot slot) {
 }
 
 void IsrChannel::send(Env& env) {
-  if (in_flight_ || !controller_ || !env.broker_epoch) return;
+  if (in_flight_ || !target_ || !env.broker_epoch) return;
   if (env.port.step.timers().armed(retry_)) return;
   if (queue_.empty()) return;
   auto request = std::make_shared<protocol::AlterPartitionRequest>();
@@ -39,7 +40,7 @@ void IsrChannel::send(Env& env) {
   }
   if (sent_.empty()) return;
   in_flight_ = true;
-  env.port.send({*controller_, rpc::Lane::kControl, kLaneNumber}, std::move(request),
+  env.port.send({*target_, rpc::Lane::kControl, kLaneNumber}, std::move(request),
                 cookie(What::kAlterReply));
 }
 
@@ -155,6 +156,7 @@ void IsrChannel::again(Env& env, Slot slot) {
 }
 
 void IsrChannel::fail_request(Env& env) {
+  target_.reset();
   for (const Sent& item : std::exchange(sent_, {})) again(env, item.slot);
   if (!env.port.step.timers().armed(retry_)) {
     env.port.step.rearm(retry_, kRetryAfter, cookie(What::kAlterRetry));
@@ -163,6 +165,7 @@ void IsrChannel::fail_request(Env& env) {
 
 void IsrChannel::on_retry(Env& env) {
   retry_ = TimerHandle{};
+  if (!target_) target_ = controller_;
   send(env);
 }
 
@@ -171,7 +174,7 @@ void IsrChannel::Sent::describe(StateVisitor& v) const {
 }
 void IsrChannel::describe(StateVisitor& v) const {
   visit(v, "controller", controller_), visit(v, "queue", queue_), visit(v, "sent", sent_);
-  visit(v, "in flight", in_flight_);
+  visit(v, "target", target_), visit(v, "in flight", in_flight_);
 }
 
 }  // namespace logarium::replica

@@ -69,6 +69,8 @@ void Manager::start(rpc::Port& port) {
 
 void Manager::set_broker_epoch(BrokerEpoch epoch) { state_->broker_epoch = epoch; }
 
+std::optional<NodeId> Manager::asked_controller() const { return state_->isr_channel.asked(); }
+
 void Manager::set_controller(rpc::Port& port, std::optional<NodeId> controller) {
   Env env = state_->env(port);
   state_->isr_channel.set_controller(env, controller);

@@ -78,6 +78,8 @@ class Manager {
   void set_broker_epoch(BrokerEpoch epoch);
   // Where AlterPartition goes. Empty: no controller is known, and requests wait.
   void set_controller(rpc::Port& port, std::optional<NodeId> controller);
+  // The controller, present or former, that has not answered its AlterPartition request.
+  [[nodiscard]] std::optional<NodeId> asked_controller() const;
   // Committed metadata moved on to `image`; `delta` names what changed. The first image after start
   // is taken as a whole: replicas on disk that it does not place here are stray and are deleted.
   void apply_metadata(rpc::Port& port, const std::shared_ptr<const metadata::Image>& image,

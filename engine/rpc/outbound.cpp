@@ -292,9 +292,10 @@ std::int16_t Outbound::transaction_version(Peer to) const {
 }
 
 void Outbound::close(StepContext& ctx, Peer peer) {
-  if (find_link(peer) != nullptr) {
-    take_down(ctx, links_[link_index(peer)], Failure::kClosedByUs);
-  }
+  if (find_link(peer) == nullptr) return;
+  Link& link = links_[link_index(peer)];
+  take_down(ctx, link, Failure::kClosedByUs);
+  link.failed_connects = 0;
 }
 
 void Outbound::disconnect(StepContext& ctx, Peer peer) {

@@ -392,17 +392,6 @@ std::optional<Cause> Blame::awaits_restarted(const PartitionState& partition,
   return Cause{Why::kRestartedReplica, last, session_timeout(last)};
 }
 
-Cause Blame::with_frozen_isr(Cause cause, NodeIndex leader) const {
-  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
-  if (!active ||
-      !clues_.failure(leader, *active, protocol::ApiKey::kAlterPartition, scene_.world.now()))
-    return cause;
-  cause.detail = "the ISR cannot change, because the leader's AlterPartition requests fail";
-  cause.recovering = false;
-  if (cause.advice.setting == "replica.lag.time.max.ms") cause.advice = {};
-  return cause;
-}
-
 Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
   Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
   if (partition.replicas.size() == 1) cause.detail = "the replication factor is 1";

@@ -141,7 +141,7 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
   if (joins) return {Why::kRebalance};
   const bool idle = request.config != nullptr && !library(member)->commits_offsets();
   return idle && (cause.why == Why::kUnknown || cause.why == Why::kRetryBackoff)
-             ? Cause{Why::kNextCommit}
+             ? failing_outputs(member).value_or(Cause{Why::kNextCommit})
              : cause;
 }
 
@@ -197,7 +197,6 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
     cause.detail =
         "it rejects all metadata as stale, because its group's offset has a leader epoch of the "
         "deleted topic";
-  if (owner && works_meanwhile(*owner, history_.reading(id, ref), cause)) cause = {Why::kBusy};
   if (const auto refusal = owner && !withholds(cause, *owner) && cause.why != Why::kSlowProcess
                                ? refused_outputs(*owner)
                                : std::nullopt)
@@ -269,6 +268,8 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
       client, library(client)->read_blocker(partition.ref, scene_.world.clock(client).monotonic),
       &partition, &config->client};
   if (request.blocker.kind == client::Blocker::Kind::kPosition) return {Why::kNoPosition, client};
+  if (request.blocker.closes)
+    return in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit);
   const bool assigned = request.blocker.kind != client::Blocker::Kind::kAssignment;
   const auto* member = member_application(client);
   if (member == nullptr || member->idle())
@@ -290,7 +291,9 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
       work.why == Why::kCorruptBatch || (!usual && !work.advice.setting.empty()))
     return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.
-  if (const Cause cause = assigned ? of_assigned(id, request) : Cause{}; withholds(cause, client))
+  if (const Cause cause = assigned ? of_assigned(id, request) : Cause{};
+      withholds(cause, client) &&
+      !works_meanwhile(client, history_.reading(id, partition.ref), cause))
     return cause;
   return usual ? Cause{Why::kBusy} : work;
 }

@@ -304,7 +304,9 @@ std::optional<Cause> Blame::unverified(const Request& request,
     if (const auto markers = failing_markers(transactional_id);
         markers && (markers->why == Why::kMarkersDropped || markers->why == Why::kMarkersDelayed))
       return markers;
-    const Cause own{Why::kUnverified, leader};
+    Cause own{Why::kUnverified, leader};
+    if (obstacle(*leader, *coordinator) == world::Obstacle::kPartition)
+      own.detail = "a network partition separates them";
     return not_replaced(request, *state, own).value_or(own);
   }
   const client::Blocker& blocker = request.blocker;

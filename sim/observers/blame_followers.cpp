@@ -3,6 +3,7 @@
 
 #include "engine/controller/sessions.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
@@ -52,6 +53,27 @@ std::optional<NodeIndex> Blame::awaited_follower(const PartitionState* partition
     if (holds_back(scene_, *partition, *leader, *replica)) found = replica->node;
   }
   return found;
+}
+
+Cause Blame::with_frozen_isr(Cause cause, NodeIndex leader) const {
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  if (!active) return cause;
+  const server::ServerNode* server = checkers::server_at(scene_.world, leader);
+  const auto id =
+      server && server->replicas() ? server->replicas()->asked_controller() : std::nullopt;
+  const std::optional<NodeIndex> asked = id ? scene_.state.server_index(*id) : std::nullopt;
+  if (asked && asked != active && asked != leader && silent(leader, *asked)) {
+    cause.detail =
+        "the leader's AlterPartition request waits for a former controller until it times out";
+  } else if (clues_.failure(leader, *active, protocol::ApiKey::kAlterPartition,
+                            scene_.world.now())) {
+    cause.detail = "the ISR cannot change, because the leader's AlterPartition requests fail";
+  } else {
+    return cause;
+  }
+  cause.recovering = false;
+  if (cause.advice.setting == "replica.lag.time.max.ms") cause.advice = {};
+  return cause;
 }
 
 Advice Blame::replica_lag(NodeIndex leader) const {

@@ -400,6 +400,11 @@ void ClientFeed::follow_refusals(Client& client, bool refused, Instant now) {
 void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer) {
   const Instant now = scene.world.now();
   const auto& open = scene.world.application(node)->history()->open();
+  if (scene.world.paused(node) &&
+      scene.world.application(node)->has_record_due(scene.world.clock(node).monotonic)) {
+    for (const PartitionRef ref : history_.partitions_of(history_.writers()[writer].topic))
+      history_.waiter(writer, ref).waits(now, now);
+  }
   const Instant oldest = open.empty() ? now : sent_at(open.front().uid).value_or(now);
   const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
   if (now - oldest < kWorthAsking || library == nullptr) return;

@@ -35,10 +35,17 @@ class Transactions(Case):
 
     def test_nor_is_a_delayed_one(self):
         late = {'api': 'WriteTxnMarkers', 'messages': 'request', 'by': '20s'}
-        wait = longest('without_commits', fault(10, 'latency', late, 15), clients=[TRANSACTIONAL])
-        self.assertAlmostEqual(wait['total_s'], 20, delta=1)
+        wait = longest('without_commits', fault(10, 'latency', late, 25), clients=[TRANSACTIONAL])
+        self.assertAlmostEqual(wait['total_s'], 24.5, delta=1)
         self.assertEqual(wait['causes'][0]['why'], 'markers not written')
         self.assertIn('delayed', wait['causes'][0]['text'])
+
+    def test_a_network_partition_behind_a_verification_is_named(self):
+        topics = [{'name': 't', 'assignment': [[1, 3]]}, TOPICS[1] | {'assignment': [[2, 3]]}]
+        wait = longest('without_commits',
+                       fault(10, 'cut', {'from': 'broker(1)', 'to': 'broker(2)'}, 20),
+                       topics=topics, clients=[TRANSACTIONAL])
+        self.assertIn('network partition separates them', wait['causes'][0]['text'])
 
     def test_a_former_coordinator_is_named_and_not_the_error_before(self):
         topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
@@ -73,6 +80,44 @@ class Timeouts(Case):
         trouble = lost('10s', 'Fetch')
         trouble['filter'] |= {'from': 'broker(3)', 'to': 'broker(1)'}
         self.assertEqual(self.advice(trouble, producer(rate='20/s')), 'replica.lag.time.max.ms')
+
+
+class Brokers(Case):
+    TWO = [{'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}]
+
+    def last_outage(self, *faults):
+        result = run(topics=self.TWO, faults=faults, duration='200s',
+                     clients=[producer(rate='20/s')])
+        (wait,) = result['availability']['without_writes']
+        return wait['stretches'][-1]['to_s'] - result['ready_s'], str(wait['causes'])
+
+    def test_an_isr_change_waits_for_a_silent_former_controller(self):
+        """Apache Kafka 4.4.0 needs 30.5 s for it, too."""
+        stops = [fault(at, 'stop', 'broker(2)', 10) for at in (2, 30)]
+        end, causes = self.last_outage(*stops, {'at': '20s', 'power loss': 'controller'})
+        self.assertAlmostEqual(end, 71, delta=1.5)
+        self.assertIn('waits for a former controller', causes)
+        end, causes = self.last_outage(*stops, {'at': '20s', 'crash': 'controller'})
+        self.assertAlmostEqual(end, 41, delta=1.5)
+        self.assertNotIn('former controller', causes)
+
+    def test_a_followers_attempts_to_connect_do_not_get_longer(self):
+        for length in 77, 81, 86, 111:
+            cut = fault(5, 'cut', {'from': 'broker(1)', 'to': 'broker(2)'}, length)
+            self.assertLess(self.last_outage(cut)[0] - 5 - length, 8, length)
+
+
+class Producers(Case):
+    def test_a_busy_one_still_learns_of_a_new_leader(self):
+        links = [{'from': a, 'to': b, 'latency': '50ms'}
+                 for a, b in (('clients', 'brokers'), ('brokers', 'clients'))]
+        topic = {'name': 't', 'assignment': [[1, 2, 3], [2, 3, 4], [3, 4, 2], [4, 2, 3]]}
+        for seed in 1, 2, 3:
+            result = run(cluster={'brokers': 4}, network={'links': links}, topics=[topic],
+                         seed=seed, faults=[{'at': '2s', 'crash': 'broker(1)'}],
+                         clients=[producer(rate='2000/s', keys={'uniform': [0, 999]})],
+                         phases=[{'chaos': '25s'}, {'heal': 'all'}, {'quiesce': '20s'}])
+            self.assertLess(result['availability']['without_writes'][0]['total_s'], 13, seed)
 
 
 class Markers(Case):

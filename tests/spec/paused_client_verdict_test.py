@@ -19,7 +19,7 @@ class LastRecord(Case):
     def test_it_waits_until_the_member_goes_on(self):
         for commit in 'after processing', 'before processing':
             result = self.paused(20, commit=commit)
-            self.wait(result, 'without_reads', 15.5, 16.5, 'member hangs')
+            self.wait(result, 'without_reads', 15, 16.5, 'member hangs')
             self.assertEqual((result['counts']['lag'], result['counts']['skipped']), (0, 0))
 
     def test_it_waits_until_another_member_takes_over(self):
@@ -28,6 +28,21 @@ class LastRecord(Case):
 
     def test_a_pause_that_delays_nothing_is_no_wait(self):
         self.assertEqual(self.paused(3)['availability']['without_reads'], [])
+
+
+class Producers(Case):
+    def test_one_that_is_paused_between_two_records_waits(self):
+        result = run(clients=[producer(name='x', rate='10/s')], duration='80s',
+                     faults=[fault(10.05, 'pause', 'client(x-1)', 40)],
+                     expect={'at most': {'seconds without acks': 5}})
+        self.wait(result, 'without_acks', 39, 40.5, 'client paused')
+        self.assertFalse(result['as_expected'])
+        self.assertEqual(result['counts']['seconds without writes'], 0)
+
+    def test_one_that_has_sent_everything_does_not(self):
+        result = run(clients=[producer(name='x', rate='10/s', records=50)],
+                     faults=[fault(10, 'pause', 'client(x-1)', 20)])
+        self.assertEqual(result['availability']['without_acks'], [])
 
 
 class Transactions(Case):

@@ -269,6 +269,17 @@ TEST_CASE("a static consumer that is restarted finds its partitions again") {
   CHECK(state(house) == "Stable");
 }
 
+TEST_CASE("a static consumer whose join response was lost joins again with its own member id") {
+  House house;
+  house.grow("orders", 4);
+  Reader a(house, "a"), same(house, "a");
+  a.instance = same.instance = "left";
+  REQUIRE(a.join() == ErrorCode::kNone);
+  REQUIRE(same.join() == ErrorCode::kNone);
+  CHECK(same.owned() == Numbers{0, 1, 2, 3});
+  CHECK(house.notes<note::RebalanceStarted>().size() == 1);
+}
+
 TEST_CASE("a member that joins again under another instance id releases the first") {
   House house;
   Reader a(house, "a"), b(house, "b");

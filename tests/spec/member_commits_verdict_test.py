@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""What a group's members read while they wait for a commit or are away. Finds the program in
+$LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import Case, copier, member, producer, run
+
+WRITER = producer(rate='20/s', keys={'uniform': [0, 999]})
+PHASES = [{'chaos': '80s'}, {'heal': 'all'}, {'quiesce': '60s'}]
+
+
+class Shutdown(Case):
+    def test_a_member_gets_no_records_during_its_last_commit(self):
+        late = {'api': 'OffsetCommit', 'messages': 'response', 'by': '20s'}
+        result = run(clients=[WRITER, member(name='w')], phases=PHASES,
+                     faults=[fault(10, 'latency', late, 50), {'at': '20s', 'leave': 'client(w-1)'}])
+        self.assertAlmostEqual(result['counts']['consumed'], 400, delta=3)
+
+    def test_its_partitions_wait_until_then(self):
+        topics = [{'name': 't', 'assignment': [[2, 3], [3, 2]]},
+                  {'name': '__consumer_offsets', 'assignment': [[1, 2, 3]]}]
+        result = run(topics=topics, clients=[WRITER, member(name='w', count=2)], phases=PHASES,
+                     faults=[fault(20, 'power loss', 'broker(1)', 60),
+                             {'at': '22s', 'leave': 'client(w-1)'}])
+        wait = result['availability']['without_reads'][0]
+        self.assertAlmostEqual(wait['total_s'], 32, delta=3)
+        self.assertEqual(wait['causes'][0]['why'], 'waits for its commit')
+        self.assertEqual(result['counts']['delivered twice'], 0)
+
+    def test_a_new_coordinator_of_an_absent_static_member_starts_no_rebalance(self):
+        def rebalances(*more):
+            members = member(name='w', count=2, static=True, config={'group.protocol': 'consumer'})
+            return run(topics=[{'name': 't', 'partitions': 4}], clients=[WRITER, members],
+                       faults=[fault(20, 'stop', 'client(w-1)', 20), *more],
+                       phases=PHASES)['counts']['rebalances']
+        self.assertEqual(rebalances({'at': '22s', 'restart': 'coordinator(g)'}), rebalances())
+
+
+class SlowCommits(Case):
+    def test_a_slow_link_stalls_reads_however_the_member_commits(self):
+        slow = fault(10, 'latency', {'from': 'client(w-1)', 'by': '5s'}, 60)
+        for commit in {}, {'commit': 'after processing'}, {'commit': 'before processing'}:
+            result = run(clients=[WRITER, member(name='w', **commit)], faults=[slow], phases=PHASES)
+            waits = result['availability']
+            self.assertAlmostEqual(waits['without_reads'][0]['total_s'], 60, delta=6, msg=commit)
+            self.assertNotIn('processing other records', str(waits))
+
+    def test_a_copiers_offsets_wait_for_its_outputs(self):
+        topics = [{'name': 'in', 'assignment': [[1, 2]]},
+                  {'name': 'out', 'assignment': [[1, 3]], 'config': {'min.insync.replicas': 2}}]
+        config = {'delivery.timeout.ms': 10000, 'request.timeout.ms': 5000}
+        result = run(topics=topics, faults=[fault(10, 'stop', 'broker(3)', 30)], phases=PHASES,
+                     clients=[producer('in', rate='20/s'),
+                              copier(guarantee='at least once', **{'producer config': config})])
+        cause = result['availability']['without_offset_commits'][0]['causes'][0]
+        self.assertIn('out-0: too few replicas', cause['text'])
+
+
+if __name__ == '__main__':
+    unittest.main()
