@@ -174,6 +174,11 @@ void Consumer::close_group(Context& c) {
 void Consumer::run_group(Context& c) {
   GroupSide& g = *group_;
   const auto application = waiting_ ? Member::Application::kPolling : Member::Application::kBusy;
+  // A synchronous commit locks the heartbeat thread out.
+  const auto* classic = std::get_if<Membership>(&g.place);
+  g.link.repeat_slow_lookups(classic != nullptr && classic->has_session() &&
+                             !g.commits.has(Purpose::kApplication) &&
+                             !g.commits.has(Purpose::kClosing));
   g.member().run(c, g.link, application);
   do {
     g.commits.run(c, g.link, g.member());

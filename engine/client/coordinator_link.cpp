@@ -1,5 +1,6 @@
 #include "engine/client/coordinator_link.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
@@ -13,6 +14,7 @@ using protocol::ErrorCode;
 using protocol::FindCoordinatorRequest;
 using protocol::FindCoordinatorResponse;
 
+constexpr Duration kRepeatMin = milliseconds(50);  // bounds the requests without a retry backoff
 constexpr std::int8_t kGroupKey = 0;
 constexpr std::int8_t kTransactionKey = 1;
 // From this version on the request names several keys, and the answer has one entry for each.
@@ -47,7 +49,7 @@ CoordinatorLink::CoordinatorLink(std::string group, const ClientConfig& config, 
       use_(use) {}
 
 void CoordinatorLink::find(Context& c) {
-  if (node_ || asking_ || retry_at_ > c.now()) return;
+  if (next_deadline() > c.now()) return;
   const auto broker = c.metadata.any_broker(c.port);
   if (!broker) {
     try_later(c);
@@ -59,6 +61,7 @@ void CoordinatorLink::find(Context& c) {
   request->coordinator_keys.push_back(group_);
   asking_ = true;
   asked_ = broker->node;
+  asked_at_ = c.now();
   const Machine owner = of_consumer() ? Machine::kConsumer : Machine::kProducer;
   c.port.send(*broker, std::move(request), Cookie{owner, what_, 0, 0},
               {.timeout = request_timeout_});
@@ -79,8 +82,7 @@ void CoordinatorLink::lose(Context& c, ErrorCode told) {
 void CoordinatorLink::send(Context& c, MessageRef request, Cookie cookie, Duration timeout,
                            std::optional<std::int16_t> version) const {
   ENSURE(node_.has_value());
-  const rpc::Peer to{*node_, of_consumer() ? rpc::Lane::kGroup : rpc::Lane::kMain};
-  c.port.send(to, std::move(request), cookie, {.timeout = timeout, .version = version});
+  c.port.send(peer(), std::move(request), cookie, {.timeout = timeout, .version = version});
 }
 
 void CoordinatorLink::send_past(Context& c, MessageRef request, Cookie cookie,
@@ -93,6 +95,7 @@ void CoordinatorLink::send_past(Context& c, MessageRef request, Cookie cookie,
 
 void CoordinatorLink::on_reply(Context& c, const rpc::Reply& reply) {
   asking_ = false;
+  if (node_) return;
   if (reply.outcome != rpc::Outcome::kAnswered) {
     try_later(c);
     return;
@@ -110,13 +113,24 @@ void CoordinatorLink::on_reply(Context& c, const rpc::Reply& reply) {
       c.step(), *node_, {found.host, static_cast<std::uint16_t>(found.port)}, rpc::Door::kBroker);
 }
 
-Instant CoordinatorLink::next_deadline() const { return node_ || asking_ ? kNever : retry_at_; }
+bool CoordinatorLink::backs_off(Context& c) const {
+  return c.port.outbound.status(peer()) == rpc::Outbound::Status::kDown &&
+         !c.port.outbound.ready(peer(), c.now());
+}
+
+Instant CoordinatorLink::next_deadline() const {
+  if (node_ || (asking_ && !repeats_)) return kNever;
+  return asking_ ? std::max(retry_at_, asked_at_ + std::max(backoff_.first * 2, kRepeatMin))
+                 : retry_at_;
+}
 
 ErrorCode CoordinatorLink::take_error() { return std::exchange(error_, ErrorCode::kNone); }
 
 void CoordinatorLink::describe(StateVisitor& v) const {
   visit(v, "node", node_);
   visit(v, "asking", asking_);
+  visit(v, "repeats", repeats_);
+  visit(v, "asked at", asked_at_);
   visit(v, "failures", failures_);
   visit(v, "retry at", retry_at_);
   visit(v, "error", error_);

@@ -30,6 +30,12 @@ class CoordinatorLink {
   // Looks for the coordinator unless it is known or being looked for; honours the pause between
   // attempts.
   void find(Context& c);
+  // Whether find() asks again if a lookup takes two retry backoffs, as Kafka's heartbeat thread
+  // does.
+  void repeat_slow_lookups(bool repeats) { repeats_ = repeats; }
+  // Whether the connection to the coordinator has failed, and may not be opened again yet.
+  // REQUIRES: known().
+  [[nodiscard]] bool backs_off(Context& c) const;
   [[nodiscard]] bool known() const { return node_.has_value(); }
   // It coordinates the group no more, or cannot be reached. `told`: what it answered, if it did.
   // A classic member closes the connection, which ends the requests that wait there.
@@ -42,7 +48,7 @@ class CoordinatorLink {
   // As send(), but does not wait behind a JoinGroup that the coordinator holds.
   void send_past(Context& c, MessageRef request, Cookie cookie, Duration timeout) const;
   void on_reply(Context& c, const rpc::Reply& reply);
-  // When find() has something to do; kNever while it waits for an answer or knows.
+  // When find() has something to do; kNever while it only waits for an answer, or knows.
   [[nodiscard]] Instant next_deadline() const;
   // Why no broker ever coordinates this group, told once (e.g. an invalid name).
   [[nodiscard]] protocol::ErrorCode take_error();
@@ -52,6 +58,9 @@ class CoordinatorLink {
 
  private:
   void try_later(Context& c);
+  [[nodiscard]] rpc::Peer peer() const {
+    return {*node_, of_consumer() ? rpc::Lane::kGroup : rpc::Lane::kMain};
+  }
   [[nodiscard]] bool of_consumer() const {
     return use_ == Use::kClassicGroup || use_ == Use::kConsumerGroup;
   }
@@ -63,8 +72,9 @@ class CoordinatorLink {
   std::uint8_t what_;
   Use use_;
   std::optional<NodeId> node_;
-  bool asking_ = false;
+  bool asking_ = false, repeats_ = false;
   NodeId asked_;  // last
+  Instant asked_at_{0};
   std::int32_t failures_ = 0;
   Instant retry_at_{0};
   protocol::ErrorCode error_ = protocol::ErrorCode::kNone;

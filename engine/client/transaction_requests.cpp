@@ -112,6 +112,7 @@ CoordinatorLink& TransactionManager::link_for(Request request) {
 
 void TransactionManager::send(Context& c, Request request) {
   CoordinatorLink& link = link_for(request);
+  if (link.known() && link.backs_off(c)) link.lose(c);
   link.find(c);
   if (!link.known()) return;
   if (request == Request::kAddPartitions) adding_.merge(new_);

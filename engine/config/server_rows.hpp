@@ -40,7 +40,7 @@ inline constexpr Row<B> kServer[] = {
      "At startup, voter number k (by id, from 0) waits k times this long for a leader before it "
      "requests votes; -1 for the usual timeouts."},
     {"broker.heartbeat.interval.ms", &B::broker_heartbeat_interval_ms, kInt, "2000", "1..",
-     "Time between a broker's heartbeats to the controller.", kAnyInKafka},
+     "Time between a broker's heartbeats to the controller, and their timeout.", kAnyInKafka},
     {"broker.session.timeout.ms", &B::broker_session_timeout_ms, kInt, "9000", "1..",
      "Time without a heartbeat after which the controller fences a broker.", kAnyInKafka},
     {"initial.broker.registration.timeout.ms", &B::initial_broker_registration_timeout_ms, kInt,

@@ -82,7 +82,16 @@ void Coordinator::heartbeat(StepContext& step, const Call& call) {
   } else {
     response.error_code = ErrorCode::kUnknownMemberId;
   }
-  out_.answer(call.id, std::move(response));
+  const bool accepted = response.error_code == ErrorCode::kNone ||
+                        response.error_code == ErrorCode::kRebalanceInProgress;
+  if (accepted && place.shard != nullptr && config_.heartbeats_wait) {
+    out_.writes.push_back(
+        {{},
+         ReplyFollows{call.id, call.body, call.version,
+                      std::make_shared<protocol::HeartbeatResponse>(std::move(response))}});
+  } else {
+    out_.answer(call.id, std::move(response));
+  }
   if (place.shard == nullptr) return flush();
   flush(step, *place.shard);
 }

@@ -10,7 +10,7 @@
 namespace logarium::server {
 namespace {
 
-group::Config config_of(const BrokerConfig& config, const Rules& rules) {
+group::Config config_of(const BrokerConfig& config, const Rules& rules, bool zookeeper) {
   return {.session_timeout_min = milliseconds(config.group_min_session_timeout_ms),
           .session_timeout_max = milliseconds(config.group_max_session_timeout_ms),
           .initial_rebalance_delay = milliseconds(config.group_initial_rebalance_delay_ms),
@@ -29,6 +29,7 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules) {
           .commit_timeout = milliseconds(config.offsets_commit_timeout_ms),
           .retention = capped_duration(config.offsets_retention_minutes, seconds(60).ns),
           .retention_check_interval = milliseconds(config.offsets_retention_check_interval_ms),
+          .heartbeats_wait = !zookeeper,
           .rules = rules};
 }
 
@@ -46,8 +47,8 @@ constexpr std::int16_t kOffsetsJoinFrom = 5;
 
 }  // namespace
 
-Groups::Groups(const BrokerConfig& config, const Rules& rules)
-    : coordinator_(config_of(config, rules)), topic_(offsets_topic(config)) {}
+Groups::Groups(const BrokerConfig& config, const Rules& rules, bool zookeeper)
+    : coordinator_(config_of(config, rules, zookeeper)), topic_(offsets_topic(config)) {}
 
 void Groups::handle(const Surroundings& with, const rpc::Request& request, Verifier& verifier) {
   const group::Call call = call_of(request);

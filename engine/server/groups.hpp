@@ -17,7 +17,7 @@ namespace logarium::server {
 
 class Groups {
  public:
-  Groups(const BrokerConfig& config, const Rules& rules);
+  Groups(const BrokerConfig& config, const Rules& rules, bool zookeeper);
 
   // Somebody needs a group's coordinator: the offsets topic is created if there is none.
   void provide_topic(rpc::Port& port, AutoTopics& topics) const { topic_.provide(port, topics); }

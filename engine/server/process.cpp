@@ -300,7 +300,7 @@ void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome)
                                      .listeners = listener_names(*setup_),
                                      .directory = setup_->config.broker.logarium_log_directory,
                                      .by_command = setup_->roles.zookeeper});
-  groups_.emplace(setup_->config.broker, setup_->rules);
+  groups_.emplace(setup_->config.broker, setup_->rules, setup_->roles.zookeeper);
   transactions_.emplace(setup_->config.broker, setup_->rules);
   replicas_->start(port);
 }

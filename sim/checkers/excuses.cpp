@@ -113,7 +113,7 @@ constexpr std::array kExcuses = {
               "scenarios/loss/forgotten-quorum.json", true},
     ExcuseRow{Excuse::kUnstoredEmptyGroup, "unstored-empty-group", "G8",
               "The last member left a classic group while its partition of __consumer_offsets was "
-              "under min ISR. As in Kafka, the refused write is not repeated.",
+              "under min ISR. The refused write is not repeated.",
               "That group at that coordinator, while it stays empty.",
               "scenarios/excuses/unstored-empty-group.json"},
     ExcuseRow{

@@ -30,7 +30,8 @@ LivenessBounds bounds_with(const BrokerConfig& config, Duration election, Durati
                        milliseconds(2 * config.replica_fetch_backoff_ms) + kCatchUp;
   bounds.alter_partition = bounds.quorum + milliseconds(2 * config.replica_socket_timeout_ms);
   bounds.session = session + bounds.quorum;
-  bounds.spare = session - heartbeat;
+  // A heartbeat times out if its round trip, half of the spare time, takes a whole interval.
+  bounds.spare = std::min(session - heartbeat, heartbeat * 2);
   bounds.shutdown = bounds.quorum + kShutdownTry;
   bounds.transaction =
       bounds.leadership +

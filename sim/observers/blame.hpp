@@ -94,7 +94,8 @@ struct Clues {
     bool of_producer = false;  // a lookup of the transaction coordinator
   };
   std::map<NodeIndex, Refusal> refusals;
-  std::map<NodeIndex, Instant> id_answers;  // each client's last response to InitProducerId
+  // Each client's last response to InitProducerId, other than that of a broker without ids.
+  std::map<NodeIndex, Instant> id_answers;
   struct RefusedCommits {
     Instant last;
     std::int64_t in_a_row = 0;

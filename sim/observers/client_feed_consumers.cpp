@@ -90,7 +90,7 @@ void ClientFeed::follow_pause(const Scene& scene, NodeIndex node, Client& client
   const auto* member =
       dynamic_cast<const workload::GroupConsumerApplication*>(scene.world.application(node));
   if (member == nullptr || !member->holds_records() || !client.held.empty() ||
-      overdue_by_pause(scene.world, node).ns == 0)
+      (member->next_deadline() != kNever && overdue_by_pause(scene.world, node).ns == 0))
     return;
   for (const auto& [ref, range] : client.last_poll)
     client.held.try_emplace(ref, range).first->second.next = range.next;

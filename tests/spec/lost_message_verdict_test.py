@@ -47,6 +47,14 @@ class Transactions(Case):
                        topics=topics, clients=[TRANSACTIONAL])
         self.assertIn('network partition separates them', wait['causes'][0]['text'])
 
+    def test_a_producer_does_not_connect_again_to_a_coordinator_that_has_timed_out(self):
+        """The Java producer needs 30.2 s."""
+        topics = [{'name': 't', 'assignment': [[2, 3, 1]]}, TOPICS[1]]
+        writer = producer(rate='100/s', **{'transaction duration': '2s'})
+        wait = longest('without_commits', fault(5, 'power loss', 'broker(2)', 60), topics=topics,
+                       clients=[writer])
+        self.assertAlmostEqual(wait['total_s'], 30.5, delta=1.5)
+
     def test_a_former_coordinator_is_named_and_not_the_error_before(self):
         topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
             ('in', [1, 2, 3]), ('out', [2, 1]), ('__consumer_offsets', [2, 1]),
@@ -108,6 +116,11 @@ class Brokers(Case):
 
 
 class Producers(Case):
+    def test_a_first_one_gets_no_id_without_a_controller(self):
+        wait = longest('without_acks', fault(1, 'crash', 'controllers', 20), topics=TOPICS[:1],
+                       clients=[producer(rate='20/s', start='2s')])
+        self.assertIn('no new ids without an active controller', wait['causes'][0]['text'])
+
     def test_a_busy_one_still_learns_of_a_new_leader(self):
         links = [{'from': a, 'to': b, 'latency': '50ms'}
                  for a, b in (('clients', 'brokers'), ('brokers', 'clients'))]

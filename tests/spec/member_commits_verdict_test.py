@@ -38,6 +38,20 @@ class Shutdown(Case):
         self.assertEqual(rebalances({'at': '22s', 'restart': 'coordinator(g)'}), rebalances())
 
 
+class Lookups(Case):
+    def test_one_that_has_gone_to_a_silent_broker_is_repeated(self):
+        """The member still has an idle connection to its coordinator's broker."""
+        topics = [{'name': 't', 'assignment': [[3, 1]]},
+                  {'name': '__consumer_offsets', 'assignment': [[3, 1, 2]]}]
+        faults = [{'at': '9s', 'move leader': {'partition': 't-0', 'to': 'broker(1)'}},
+                  fault(11, 'power loss', 'broker(3)', 65)]
+        for seed in range(1, 9):
+            result = run(topics=topics, clients=[WRITER, member()], faults=faults, phases=PHASES,
+                         seed=seed)
+            self.assertLess(result['counts']['seconds without offset commits'], 33, seed)
+            self.assertEqual(result['counts']['delivered twice'], 0, seed)
+
+
 class SlowCommits(Case):
     def test_a_slow_link_stalls_reads_however_the_member_commits(self):
         slow = fault(10, 'latency', {'from': 'client(w-1)', 'by': '5s'}, 60)
