@@ -69,8 +69,8 @@ inline constexpr Row<B> kServer[] = {
      "if the active controller has not heard from that incarnation."},
     {"logarium.quick.restart.enable", &B::logarium_quick_restart_enable, kBoolean, "false", "",
      "Whether a graceful shutdown ends the broker's session at once. With false, as in Kafka, the "
-     "restarted broker registers only after broker.session.timeout.ms. With true a broker also "
-     "gets its first producer ids in advance. `serve` and `lab` default to true."},
+     "restarted broker registers only after broker.session.timeout.ms. `serve` and `lab` default "
+     "to true."},
     {"broker.rack", &B::broker_rack, kString, kNone, "", "The broker's rack; empty for none."},
     {"default.replication.factor", &B::default_replication_factor, kInt, "1", "1..32",
      "Default replication factor of new topics.", kAnyInKafka},

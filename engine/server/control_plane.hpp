@@ -23,8 +23,8 @@ class ControlPlane {
    public:
     // The process checks its data directory against the id, and then calls identified().
     virtual void cluster_known(rpc::Port& port, const std::string& id) = 0;
-    virtual void controller_changed(std::optional<NodeId> controller) = 0;
-    virtual void registered(rpc::Port& port, BrokerEpoch epoch) = 0;
+    virtual void controller_changed(rpc::Port& port, std::optional<NodeId> controller) = 0;
+    virtual void registered(BrokerEpoch epoch) = 0;
     virtual void publish(rpc::Port& port, const metadata::ImageRef& image,
                          const metadata::Delta& delta) = 0;
     // The wait for the controller is over, whether it has granted the shutdown or not.

@@ -130,7 +130,7 @@ class KraftPlane final : public ControlPlane {
     if (!event) return false;
     switch (*event) {
       case BrokerLifecycle::Event::kRegistered:
-        call.owner.registered(call.port, *lifecycle_->epoch());
+        call.owner.registered(*lifecycle_->epoch());
         directories_.set_broker_epoch(*lifecycle_->epoch());
         publish(call);
         break;
@@ -228,7 +228,7 @@ class KraftPlane final : public ControlPlane {
 
   void leader_changed(Call call, std::optional<NodeId> leader) {
     if (controller_) controller_->leader_changed(leader);
-    call.owner.controller_changed(leader);
+    call.owner.controller_changed(call.port, leader);
     directories_.set_controller(call.port, leader);
     if (!lifecycle_) return;
     call.owner.replica_manager()->set_controller(call.port, leader);

@@ -305,17 +305,15 @@ void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome)
   replicas_->start(port);
 }
 
-void Process::controller_changed(std::optional<NodeId> controller) {
+void Process::controller_changed(rpc::Port& port, std::optional<NodeId> controller) {
   forwarder_.set_controller(controller);
   auto_topics_.set_controller(controller);
-  producer_ids_.set_controller(controller);
+  producer_ids_.set_controller(port, controller);
 }
 
-void Process::registered(rpc::Port& port, BrokerEpoch epoch) {
+void Process::registered(BrokerEpoch epoch) {
   replicas_->set_broker_epoch(epoch);
   producer_ids_.set_broker_epoch(epoch);
-  // This spares the first producer a retry backoff.
-  if (setup_->config.broker.logarium_quick_restart_enable) producer_ids_.prefetch(port);
 }
 
 // Addresses come first, so that the replica manager can reach its new leaders.

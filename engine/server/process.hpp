@@ -107,8 +107,8 @@ class Process final : private ControlPlane::Owner {
   void stop_plane(rpc::Port& port);
   // ControlPlane::Owner
   void cluster_known(rpc::Port& port, const std::string& id) override;
-  void controller_changed(std::optional<NodeId> controller) override;
-  void registered(rpc::Port& port, BrokerEpoch epoch) override;
+  void controller_changed(rpc::Port& port, std::optional<NodeId> controller) override;
+  void registered(BrokerEpoch epoch) override;
   void publish(rpc::Port& port, const metadata::ImageRef& image,
                const metadata::Delta& delta) override;
   void close_logs(rpc::Port& port) override;

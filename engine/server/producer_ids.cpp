@@ -1,7 +1,6 @@
 #include "engine/server/producer_ids.hpp"
 
 #include <memory>
-#include <utility>
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -11,30 +10,52 @@
 #include "engine/server/asks.hpp"
 
 namespace logarium::server {
+namespace {
+
+std::shared_ptr<protocol::InitProducerIdResponse> refuse(protocol::ErrorCode error) {
+  auto response = std::make_shared<protocol::InitProducerIdResponse>();
+  response->error_code = error;
+  return response;
+}
+
+}  // namespace
+
+void ProducerIds::set_controller(rpc::Port& port, std::optional<NodeId> controller) {
+  controller_ = controller;
+  if (!waiting_.empty()) ask_for_block(port);
+}
 
 void ProducerIds::handle(rpc::Port& port, const rpc::Request& request) {
-  auto response = std::make_shared<protocol::InitProducerIdResponse>();
-  const std::optional<ProducerId> id = take(port);
-  response->producer_id = id ? id->value() : -1;
-  response->producer_epoch = id ? 0 : -1;
-  if (!id) response->error_code = protocol::ErrorCode::kCoordinatorLoadInProgress;
-  port.answer(request.id, std::move(response));
+  if (waiting_.size() >= kWaitingMax) {
+    port.answer(request.id, refuse(protocol::ErrorCode::kCoordinatorLoadInProgress));
+    return;
+  }
+  waiting_.push_back(request.id);
+  serve(port);
 }
 
 std::optional<ProducerId> ProducerIds::take(rpc::Port& port) {
-  if (current_.empty()) current_ = std::exchange(spare_, {});
-  if (current_.next >= current_.prefetch_at) prefetch(port);
-  if (current_.empty()) return std::nullopt;
-  return ProducerId(current_.next++);
+  if (next_ < end_) return ProducerId(next_++);
+  ask_for_block(port);
+  return std::nullopt;
 }
 
-void ProducerIds::prefetch(rpc::Port& port) {
-  if (asking_until_ || !spare_.empty()) return;
-  asking_until_ = port.step.now() + kRetryFor;
-  ask_for_block(port);
+void ProducerIds::serve(rpc::Port& port) {
+  while (!waiting_.empty() && next_ < end_) {
+    const rpc::RequestId id = waiting_.front();
+    waiting_.pop_front();
+    if (!port.inbound.waiting(id)) continue;
+    auto response = std::make_shared<protocol::InitProducerIdResponse>();
+    response->producer_id = next_++;
+    response->producer_epoch = 0;
+    port.answer(id, std::move(response));
+  }
+  if (!waiting_.empty()) ask_for_block(port);
 }
 
 void ProducerIds::ask_for_block(rpc::Port& port) {
+  if (asking_) return;
+  asking_ = true;
   if (!controller_ || !epoch_) {
     port.step.arm(kRetryBackoff, handler_cookie(HandlerAsk::kProducerIds, 0));
     return;
@@ -50,9 +71,10 @@ void ProducerIds::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   if (reply.outcome == rpc::Outcome::kAnswered) {
     const auto& response = protocol::as<protocol::AllocateProducerIdsResponse>(reply.body);
     if (response.error_code == protocol::ErrorCode::kNone) {
-      asking_until_.reset();
-      const std::int64_t first = response.producer_id_start, size = response.producer_id_len;
-      spare_ = {.next = first, .end = first + size, .prefetch_at = first + size * 9 / 10};
+      asking_ = false;
+      next_ = response.producer_id_start;
+      end_ = next_ + response.producer_id_len;
+      serve(port);
       return;
     }
   }
@@ -60,21 +82,17 @@ void ProducerIds::on_reply(rpc::Port& port, const rpc::Reply& reply) {
 }
 
 void ProducerIds::on_timer(rpc::Port& port) {
-  ENSURE(asking_until_.has_value());
-  if (port.step.now() < *asking_until_) return ask_for_block(port);
-  asking_until_.reset();
-}
-
-void ProducerIds::Block::describe(StateVisitor& v) const {
-  visit(v, "next", next), visit(v, "end", end), visit(v, "prefetch at", prefetch_at);
+  asking_ = false;
+  if (!waiting_.empty()) ask_for_block(port);
 }
 
 void ProducerIds::describe(StateVisitor& v) const {
   visit(v, "controller", controller_);
   visit(v, "broker epoch", epoch_);
-  visit(v, "current", current_);
-  visit(v, "spare", spare_);
-  visit(v, "asking until", asking_until_);
+  visit(v, "next", next_);
+  visit(v, "end", end_);
+  visit(v, "asking", asking_);
+  visit(v, "waiting", waiting_);
 }
 
 }  // namespace logarium::server

@@ -1,9 +1,9 @@
 #pragma once
 // ProducerIds: hands out producer ids from blocks of 1,000 that the controller allocates
-// (AllocateProducerIds, KIP-730). Unused ids of a block are skipped, never reused. As in Kafka, the
-// first block is requested when an id is needed, and each further one when 90% are used.
+// (AllocateProducerIds, KIP-730). Unused ids of a block are skipped, never reused.
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 
 #include "engine/rpc/outbound.hpp"
@@ -13,39 +13,31 @@ namespace logarium::server {
 class ProducerIds {
  public:
   static constexpr Duration kRetryBackoff = milliseconds(100);
-  // How long Kafka's forwarding channel tries to reach the controller.
-  static constexpr Duration kRetryFor = seconds(60);
+  static constexpr std::size_t kWaitingMax = 100'000;
 
   explicit ProducerIds(NodeId self) : self_(self) {}
-  void set_controller(std::optional<NodeId> controller) { controller_ = controller; }
+  void set_controller(rpc::Port& port, std::optional<NodeId> controller);
   void set_broker_epoch(BrokerEpoch epoch) { epoch_ = epoch; }
 
-  // Answers an InitProducerId request without a transactional id at once, with
-  // COORDINATOR_LOAD_IN_PROGRESS if there is no id.
+  // Answers an InitProducerId request without a transactional id, now or when a block has come.
   void handle(rpc::Port& port, const rpc::Request& request);
-  // Empty when there is no id: a block is requested then.
+  // An id for the transaction coordinator. Empty when there is none: a block is asked for then.
   [[nodiscard]] std::optional<ProducerId> take(rpc::Port& port);
-  // Requests the next block, unless it is here or on its way.
-  void prefetch(rpc::Port& port);
   void on_reply(rpc::Port& port, const rpc::Reply& reply);
   void on_timer(rpc::Port& port);
   void describe(StateVisitor& v) const;
 
  private:
-  struct Block {
-    std::int64_t next = 0;
-    std::int64_t end = 0;  // first id after the block
-    std::int64_t prefetch_at = 0;
-    [[nodiscard]] bool empty() const { return next >= end; }
-    void describe(StateVisitor& v) const;
-  };
   void ask_for_block(rpc::Port& port);
+  void serve(rpc::Port& port);
 
   NodeId self_;
   std::optional<NodeId> controller_;
   std::optional<BrokerEpoch> epoch_;
-  Block current_, spare_;
-  std::optional<Instant> asking_until_;  // set while a request or its backoff is pending
+  std::int64_t next_ = 0;
+  std::int64_t end_ = 0;  // first id after the block
+  bool asking_ = false;
+  std::deque<rpc::RequestId> waiting_;
 };
 
 }  // namespace logarium::server

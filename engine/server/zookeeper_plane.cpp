@@ -78,9 +78,9 @@ class ZooKeeperPlane final : public ControlPlane {
     std::visit(
         EachOf{
             [&](const event::ClusterKnown& e) { owner.cluster_known(port, e.id); },
-            [&](const event::Registered& e) { owner.registered(port, e.epoch); },
+            [&](const event::Registered& e) { owner.registered(e.epoch); },
             [&](const event::ControllerChanged& e) {
-              owner.controller_changed(e.controller);
+              owner.controller_changed(port, e.controller);
               owner.replica_manager()->set_controller(port, e.controller);
             },
             [&](const event::Metadata& e) {

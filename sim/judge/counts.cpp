@@ -376,8 +376,11 @@ void Counter::add_cluster(Counts& out) const {
   // These include applications that read only to restore their state, and coordinators that were
   // replaced without knowing it.
   if (!evidence_.lab) out["consumed"] = records_polled(run_);
-  if (driver.roster().fuzzers.empty() && evidence_.topics.empty())
+  if (driver.roster().fuzzers.empty() && evidence_.topics.empty()) {
     out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
+    for (const auto& [ref, group] : run_.group_costs().groups())
+      out["rebalances"] -= group.rebalances.repeated();
+  }
   out["lag drain time"] = lag_drain_time(run_).whole_ms();
   out["faults"] = signed_count(driver.faults_applied());
   out["elections"] = signed_count(seen.elections);

@@ -94,8 +94,7 @@ struct Clues {
     bool of_producer = false;  // a lookup of the transaction coordinator
   };
   std::map<NodeIndex, Refusal> refusals;
-  // Each client's last response to InitProducerId, other than that of a broker without ids.
-  std::map<NodeIndex, Instant> id_answers;
+  std::map<NodeIndex, Instant> id_answers;  // each client's last response to InitProducerId
   struct RefusedCommits {
     Instant last;
     std::int64_t in_a_row = 0;

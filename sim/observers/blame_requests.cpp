@@ -437,7 +437,7 @@ Cause Blame::of_lookup(const Request& request) const {
       return {Why::kSlowNetwork, any};
   }
   if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
-  // Another error shows that more than a block of ids is missing.
+  // A broker without ids does not refuse the request, but holds it.
   if (const auto answer = clues_.id_answers.find(request.client);
       answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
     return {Why::kNoProducerId};

@@ -280,11 +280,12 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
       on_offset_commit(scene, event.node, NodeIndex(event.origin.node), *message);
     if (api == protocol::ApiKey::kInitProducerId &&
         protocol::is<protocol::InitProducerIdResponse>(*message)) {
-      const auto error = protocol::as<protocol::InitProducerIdResponse>(*message).error_code;
-      if (error != protocol::ErrorCode::kCoordinatorLoadInProgress)
-        clues_.id_answers[event.node] = event.time;
-      if (scene.world.application(event.node) == nullptr)
-        on_producer_id(event.node, error, event.time);
+      clues_.id_answers[event.node] = event.time;
+      if (scene.world.application(event.node) == nullptr) {
+        on_producer_id(event.node,
+                       protocol::as<protocol::InitProducerIdResponse>(*message).error_code,
+                       event.time);
+      }
     }
     const std::pair to{NodeIndex(event.origin.node), api};
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});

@@ -39,8 +39,10 @@ void Rebalances::apply(const At& at, const note::RebalanceStarted& n) {
 void Rebalances::apply(const At& at, const note::RebalanceCompleted& n) {
   // A new coordinator cannot tell a static member's absence from an unfinished rebalance.
   if (!all_.empty() && all_.back().end == Rebalance::End::kStable && n.generation.value() >= 0 &&
-      all_.back().generation == n.generation)
+      all_.back().generation == n.generation) {
+    ++repeated_;
     return;
+  }
   Rebalance& one = under_way({at.event, at.time - n.took});
   one.end = Rebalance::End::kStable;
   one.ended = at.time;

@@ -56,11 +56,14 @@ class Rebalances {
   // when the next rebalance has begun already; or before the rebalance is completed, where they get
   // it one by one.
   [[nodiscard]] Rebalance* that_gave(Generation generation);
+  // How often a coordinator has reported the end of one that was over.
+  [[nodiscard]] std::int64_t repeated() const { return repeated_; }
 
  private:
   Rebalance& under_way(const At& began);
 
-  std::vector<Rebalance> all_;  // in order
+  std::vector<Rebalance> all_;
+  std::int64_t repeated_ = 0;  // in order
 };
 
 // Whether the reason takes the member out of its group.

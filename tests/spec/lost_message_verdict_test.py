@@ -48,9 +48,10 @@ class Transactions(Case):
         self.assertIn('network partition separates them', wait['causes'][0]['text'])
 
     def test_a_producer_does_not_connect_again_to_a_coordinator_that_has_timed_out(self):
-        """The Java producer needs 30.2 s."""
-        topics = [{'name': 't', 'assignment': [[2, 3, 1]]}, TOPICS[1]]
-        writer = producer(rate='100/s', **{'transaction duration': '2s'})
+        """EndTxn falls into the reconnect backoff, so a lookup comes first."""
+        topics = [{'name': 't', 'assignment': [[2, 3, 1], [3, 1, 2], [1, 2, 3]]}, TOPICS[1]]
+        writer = producer(rate='100/s', keys={'uniform': [0, 100]},
+                          **{'transaction duration': '2s'})
         wait = longest('without_commits', fault(5, 'power loss', 'broker(2)', 60), topics=topics,
                        clients=[writer])
         self.assertAlmostEqual(wait['total_s'], 30.5, delta=1.5)

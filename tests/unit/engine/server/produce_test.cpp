@@ -32,10 +32,6 @@ struct ProduceLab {
     make_topic(servers, request);
     client = &servers.connect();
   }
-  void load_producer_ids() {
-    client->send(std::make_shared<protocol::InitProducerIdRequest>(), 4);
-    servers.run_for(milliseconds(100));
-  }
   Produced put(const Batch& batch, std::int16_t version = 11, std::int16_t acks = -1) {
     return put_all({batch}, version, acks);
   }
@@ -291,7 +287,6 @@ TEST_CASE("a wrong max timestamp is put right when the batch is appended") {
 TEST_CASE("idempotent sequences: the last five batches are known, gaps are refused") {
   ProduceLab lab;
   auto init = std::make_shared<protocol::InitProducerIdRequest>();
-  lab.load_producer_ids();
   const auto id = lab.client->call<protocol::InitProducerIdResponse>(init, 4);
   REQUIRE(id->error_code == ErrorCode::kNone);
   const auto numbered = [&](std::int32_t sequence) {
@@ -314,7 +309,6 @@ TEST_CASE("idempotent sequences: the last five batches are known, gaps are refus
 
 TEST_CASE("InitProducerId gives each producer another id, in every version") {
   ProduceLab lab;
-  lab.load_producer_ids();
   std::set<std::int64_t> ids;
   for (std::int16_t version = 0; version <= 5; ++version) {
     const auto answer = lab.client->call<protocol::InitProducerIdResponse>(
