@@ -145,7 +145,10 @@ Cause Blame::follow(const Request& request) const {
   if (auto cause = locked_out(request, broker)) return *cause;
   if (auto cause = stranded(request)) return *cause;
   if (auto cause = throttled(request.client, broker)) return *cause;
-  if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
+  if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) {
+    const bool own_link = cause->why == Why::kSlowNetwork && !cause->peer;
+    return own_link ? gives_up_early(request).value_or(*cause) : *cause;
+  }
   const Cause cause = or_setback(request.client, at_client(request, broker));
   if (auto impatient = is_consequence(cause.why) ? gives_up_early(request) : std::nullopt)
     return *impatient;
@@ -360,9 +363,13 @@ std::optional<Cause> Blame::gives_up_early(const Request& request) const {
       kAnswerHolds,
       milliseconds(std::min<std::int64_t>(request.config->reconnect_backoff_max_ms, 60'000) * 3 /
                    2));
-  const bool waits = request.blocker.kind == BlockerKind::kReconnectBackoff;
-  if (*timeouts.last - *timeouts.previous > timeouts.limit + pause ||
-      scene_.world.clock(client).monotonic - *timeouts.last > (waits ? pause : kAnswerHolds))
+  // On a slow link each attempt also needs a round trip to connect.
+  const Duration attempt = timeouts.limit * 3 + pause;
+  const Duration recent = request.blocker.kind == BlockerKind::kConnection         ? attempt
+                          : request.blocker.kind == BlockerKind::kReconnectBackoff ? pause
+                                                                                   : kAnswerHolds;
+  if (*timeouts.last - *timeouts.previous > attempt ||
+      scene_.world.clock(client).monotonic - *timeouts.last > recent)
     return std::nullopt;
   const ClientConfig usual;
   const Advice advice{

@@ -224,14 +224,15 @@ class Followers(Case):
 
 
 class Controllers(Case):
-    def outage(self, *faults):
+    def outage(self, *faults, **more):
         return run(duration='90s', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
-                   clients=[WRITER], faults=faults)
+                   clients=[WRITER], faults=faults, **more)
 
     def test_a_new_leader_has_a_slow_link_to_the_controller(self):
         slow = {'from': 'broker(2)', 'to': 'controllers', 'by': '2s'}
         result = self.outage({'at': '9s', 'for': '40s', 'latency': slow},
-                             {'at': '10s', 'stop': 'broker(1)'})
+                             {'at': '10s', 'stop': 'broker(1)'},
+                             cluster={'config': {'broker.heartbeat.interval.ms': 4400}})
         cause = self.wait(result, 'without_writes', 39, 43, 'leader not ready')
         self.assertIn('link to the controller', cause['text'])
 

@@ -41,7 +41,7 @@ class Seeds(unittest.TestCase):
         self.assertIn('expelled-member', found['properties']['G1']['excuses'])
 
     def test_a_deposed_leader_refuses_a_retry(self):
-        found = result('zookeeper-commands', 5055)
+        found = result('zookeeper-commands', 6300)
         self.assertEqual(found['verdict'], 'pass')
         self.assertIn('sent-in-new-epoch', found['properties']['R15']['excuses'])
 

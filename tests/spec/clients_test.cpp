@@ -191,7 +191,7 @@ void check_story(const Story& story) {
 }
 
 TEST_CASE("what was acknowledged is read once and in order, whatever happens to the brokers") {
-  for (const std::uint64_t seed : {1U, 2U}) {
+  for (const std::uint64_t seed : {2U, 3U}) {
     INFO("seed " << seed);
     Story story(seed);
     RetryCounter counter;

@@ -68,7 +68,8 @@ class StaleIsr(Case):
 
     def test_a_leader_does_not_learn_that_its_follower_is_fenced(self):
         slow = {'from': 'leader(t-0)', 'to': 'controllers', 'by': '2s'}
-        result = incident(self.CRASH, fault(11, 'latency', slow, 60))
+        result = incident(self.CRASH, fault(11, 'latency', slow, 60),
+                          cluster={'config': {'broker.heartbeat.interval.ms': 4400}})
         self.assertGreater(lasted(result, 'writes', 'waits for follower'), 55)
         self.assertGreater(lasted(result, 'writes', 'has left the ISR'), 45)
 

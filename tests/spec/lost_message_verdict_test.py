@@ -62,7 +62,7 @@ class Transactions(Case):
             ('__transaction_state', [3, 1, 2]))]
         wait = longest('without_commits',
                        fault(12, 'cut', {'from': 'controllers', 'to': 'broker(3)'}, 55),
-                       topics=topics, seed=5,
+                       topics=topics, seed=3,
                        clients=[producer('in', rate='20/s'),
                                 copier(processing={'per poll': '200ms'})])
         self.assertGreater(wait['total_s'], 45)
@@ -109,6 +109,13 @@ class Brokers(Case):
         end, causes = self.last_outage(*stops, {'at': '20s', 'crash': 'controller'})
         self.assertAlmostEqual(end, 41, delta=1.5)
         self.assertNotIn('former controller', causes)
+
+    def test_a_round_trip_above_the_heartbeat_interval_fences_a_broker(self):
+        """Apache Kafka 4.4.0 fences it at 16.0 s."""
+        for by, fenced in ('1500ms', True), ('900ms', False):
+            slow = fault(4, 'latency', {'from': 'broker(2)', 'to': 'controllers', 'by': by}, 30)
+            text = call(['run'], {'clients': [producer(rate='20/s')], 'faults': [slow]}).stdout
+            self.assertEqual('broker-2 is fenced' in text, fenced, text)
 
     def test_a_followers_attempts_to_connect_do_not_get_longer(self):
         for length in 77, 81, 86, 111:

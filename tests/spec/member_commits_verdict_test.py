@@ -52,6 +52,19 @@ class Lookups(Case):
             self.assertEqual(result['counts']['delivered twice'], 0, seed)
 
 
+class Heartbeats(Case):
+    def test_an_idle_member_leaves_a_coordinator_that_cannot_commit(self):
+        """As on Apache Kafka 4.4.0, it is not expelled, and no record is delivered twice."""
+        topics = [{'name': name, 'assignment': [replicas]} for name, replicas in (
+            ('t', [2, 3]), ('u', [3, 2]), ('__consumer_offsets', [1, 2, 3]))]
+        members = [member(name=name, topics=name, commit='after processing') for name in 'tu']
+        result = run(cluster={'brokers': 4}, topics=topics, phases=PHASES,
+                     clients=[WRITER, producer('u', rate='20/s', start='75s'), *members],
+                     faults=[fault(15, 'cut', {'from': 'broker(1)', 'to': 'servers'}, 64)])
+        self.assertEqual((result['counts']['rebalances'], result['counts']['delivered twice']),
+                         (1, 0))
+
+
 class SlowCommits(Case):
     def test_a_slow_link_stalls_reads_however_the_member_commits(self):
         slow = fault(10, 'latency', {'from': 'client(w-1)', 'by': '5s'}, 60)

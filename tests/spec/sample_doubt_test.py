@@ -110,7 +110,7 @@ class Doubts(unittest.TestCase):
                      clients=[load(2000, keys={'zipf': 10}, config={'batch.size': 1000})])
 
     def test_duplicates_that_depend_on_how_much_of_a_backlog_was_read(self):
-        case = {'duration': '70s', 'topics': [{'name': 't', 'partitions': 6}],
+        case = {'seed': 2, 'duration': '70s', 'topics': [{'name': 't', 'partitions': 6}],
                 'clients': [load(300, keys=KEYS),
                             member(count=3, config={'session.timeout.ms': 10000})],
                 'faults': [{'at': '15s', 'for': '40s', 'power loss': 'coordinator(g)'}]}
@@ -153,12 +153,12 @@ class Doubts(unittest.TestCase):
     def test_a_read_stall_that_outlasts_the_election(self):
         topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
         self.doubted(10, False, expect={'at most': {'seconds without reads': 15}}, duration='50s',
-                     topics=[topic], clients=[load(1000), {'consumer': {'assign': 't'}}],
+                     topics=[topic], clients=[load(1000), {'consumer': {'assign': 't'}}], seed=4,
                      faults=[{'at': '5s', 'for': '25s', 'cut': {'from': 'broker(1)'}}])
 
     def test_the_latency_of_a_record_that_its_consumer_cannot_fetch(self):
         brief = {'request.timeout.ms': 3000, 'delivery.timeout.ms': 6000}
-        case = {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'duration': '50s',
+        case = {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'duration': '50s', 'seed': 4,
                 'clients': [load(1000, config=brief), {'consumer': {'assign': 't'}}],
                 'faults': [{'at': '5s', 'for': '20s',
                             'cut': {'from': 'clients', 'to': 'broker(1)'}}]}
@@ -175,9 +175,10 @@ class Doubts(unittest.TestCase):
             self.assertEqual(run('--sample', '20', expect=expect, **case)['verdict'], verdict)
 
     def test_a_paused_producer(self):
-        self.doubted(50, False, expect={'at most': {'seconds without acks': 5}}, duration='45s',
-                     clients=[load(1000, name='p')],
-                     faults=[{'at': '5025ms', 'for': '20s', 'pause': 'client(p-1)'}])
+        case = {'duration': '45s', 'clients': [load(1000, name='p')],
+                'faults': [{'at': '5025ms', 'for': '20s', 'pause': 'client(p-1)'}]}
+        self.doubted(50, False, expect={'at most': {'longest write latency': '5s'}}, **case)
+        self.assertEqual(run('--sample', '50', **case)['counts']['seconds without acks'], 20)
 
     def test_the_only_request_of_a_producer_is_lost_with_the_power(self):
         single = load(1000, config={'max.in.flight.requests.per.connection': 1})

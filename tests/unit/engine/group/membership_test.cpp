@@ -347,6 +347,7 @@ TEST_CASE("a rebalance that answered a returning static member makes its new id 
   CHECK(house.answer<JoinGroupResponse>(other.call) != nullptr);
   // The record of its return is given up only now.
   house.pass(seconds(5));
+  house.commit_all();
   CHECK(house.beat(after->member_id, 2) == ErrorCode::kNone);
 }
 
