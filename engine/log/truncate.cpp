@@ -55,7 +55,9 @@ void Log::truncate_to(StepContext& ctx, Offset offset, note::TruncateCause cause
                                   note::DeleteCause::kTruncation,
                                   wall_of_ms(last.max_timestamp_ms)});
     segments_.resize(segments_.size() - 1);
-    flusher_.touch_directory();
+    // After a power loss it must not come back behind a segment that has been cut.
+    if (segments_.active().base <= end)
+      sync_directory(ctx, cookie_of(identity_.slot, What::kStep), identity_.directory);
   }
   lower_end(ctx, end, cause);
   // The greatest timestamp that remains may be in any batch after the last index entry. Nothing

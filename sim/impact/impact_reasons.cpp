@@ -107,6 +107,33 @@ bool has_advice_of(const Cause& earlier, const Cause& last) {
           earlier.advice.setting.ends_with("session.timeout.ms"));
 }
 
+// A reason has the advice of its last phase, unless an earlier phase decided more. `applied`: for
+// how long that advice has applied. Returns whether this time is void now.
+bool adopt_advice(Impact::Reason& reason, const Phase& earlier, Duration applied) {
+  Advice& advice = reason.cause.advice;
+  const Advice& other = earlier.cause.advice;
+  const Why why = earlier.cause.why;
+  const Duration lasted = earlier.to - earlier.from;
+  // A timer that has only just begun does not replace the one that ran out before it. A refusal is
+  // remembered for a moment after its limit was lifted.
+  if (applied < kStall && lasted > kStall && (!advice.setting.empty() || why == Why::kRefused) &&
+      !other.setting.empty())
+    advice = other;
+  // Replicas come back one after the other. The advice is the ISR's size during most of the wait.
+  if (why == Why::kUnderMinIsr && lasted > applied &&
+      (other.other < advice.other || !other.partner.empty()))
+    advice = other;
+  // A follower backs off for a moment when its fetch has timed out.
+  const bool backs_off = why == Why::kFollower && other.setting == "replica.lag.time.max.ms" &&
+                         (reason.lasted - lasted) * 10 < lasted;
+  // A shorter timeout would have ended a transaction before its coordinator failed.
+  if (!advice.setting.empty() || other.setting.empty() ||
+      (!backs_off && !is_behind_transaction(why)))
+    return false;
+  advice = other;
+  return true;
+}
+
 // Whether shortening the causes before this phase would gain nothing.
 bool hides_earlier_ones(const Phase& phase, Duration wait) {
   const Cause& cause = phase.cause;
@@ -155,30 +182,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known->cause.error = phase->cause.error;
     known->lasted = known->lasted + (phase->to - phase->from);
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
-    // A timer that has only just begun does not replace the one that ran out before it. A refusal
-    // is remembered for a moment after its limit was lifted.
-    if (applied < kStall && phase->to - phase->from > kStall &&
-        (!known->cause.advice.setting.empty() || known->cause.why == Why::kRefused) &&
-        !phase->cause.advice.setting.empty())
-      known->cause.advice = phase->cause.advice;
-    // A follower backs off for a moment when its fetch has timed out.
-    if (known->cause.why == Why::kFollower && known->cause.advice.setting.empty() &&
-        phase->cause.advice.setting == "replica.lag.time.max.ms" &&
-        (known->lasted - (phase->to - phase->from)) * 10 < phase->to - phase->from) {
-      known->cause.advice = phase->cause.advice;
-      applied = {};
-    }
-    // Replicas come back one after the other. The advice is the ISR's size during most of the wait.
-    if (phase->cause.why == Why::kUnderMinIsr && phase->to - phase->from > applied &&
-        (phase->cause.advice.other < known->cause.advice.other ||
-         !phase->cause.advice.partner.empty()))
-      known->cause.advice = phase->cause.advice;
-    // A shorter timeout would have ended the transaction before its coordinator failed.
-    if (is_behind_transaction(phase->cause.why) && known->cause.advice.setting.empty() &&
-        !phase->cause.advice.setting.empty()) {
-      known->cause.advice = phase->cause.advice;
-      applied = {};
-    }
+    if (adopt_advice(*known, *phase, applied)) applied = {};
     // An attempt to connect that succeeds at once is seen until the next look.
     const bool momentary =
         phase->cause.why == Why::kConnecting && (phase->to - phase->from) * 2 <= kStall;
@@ -261,7 +265,7 @@ void join_throttled(std::vector<Phase>& phases) {
 }
 
 void without_past_failures(std::vector<Phase>& phases) {
-  std::optional<Instant> silent_until, short_until;
+  std::optional<Instant> silent_until, short_until, uncoordinated_until;
   for (auto& [from, to, cause] : phases) {
     const Why why = cause.why;
     if (why == Why::kPartitioned || why == Why::kSilentBroker || why == Why::kRetransmission ||
@@ -270,8 +274,12 @@ void without_past_failures(std::vector<Phase>& phases) {
     if (is_short_timeout(why) && silent_until && to - *silent_until <= kStall * 2)
       cause = {.why = Why::kRetryBackoff, .step = cause.step};
     if (is_under_min_isr(why)) short_until = to;
-    if (why == Why::kRefused && cause.error == protocol::ErrorCode::kNotEnoughReplicas &&
-        short_until && to - *short_until <= kStall * 3 / 2)
+    if (why == Why::kNoCoordinator) uncoordinated_until = to;
+    const std::optional<Instant> until =
+        cause.error == protocol::ErrorCode::kNotEnoughReplicas         ? short_until
+        : cause.error == protocol::ErrorCode::kCoordinatorNotAvailable ? uncoordinated_until
+                                                                       : std::nullopt;
+    if (why == Why::kRefused && until && to - *until <= kStall * 3 / 2)
       cause = {.why = Why::kRetryBackoff, .error = cause.error, .step = cause.step};
   }
 }

@@ -411,6 +411,9 @@ class Builder {
     if (world_.options().foreign != nullptr) load.settle = std::max(load.settle, seconds(2));
     AdminConfig config;
     config.client.client_id = "admin";
+    // If all brokers that it knows are down, it bootstraps again only once it backs off from all of
+    // them. With a growing pause that can take longer than a lab waits for a fault.
+    if (!addresses_.empty()) config.client.retry_backoff_max_ms = config.client.retry_backoff_ms;
     roster_.admin = add_client_node("admin", kClusterUser, config,
                                     std::make_unique<workload::AdminApplication>(load));
   }
