@@ -22,6 +22,11 @@ MemberRef ref_of(const std::string& member) {
 // Begins a rebalance, or ends the one under way if this was the member it waited for.
 void Group::rebalance(const Scene& scene, const Cause& cause) {
   if (state_ != State::kPreparingRebalance) return prepare(scene, cause);
+  // Nothing else shows that the member has lost its place.
+  if (cause.reason == note::RebalanceReason::kMemberLeft ||
+      cause.reason == note::RebalanceReason::kSessionExpired)
+    scene.step.note(
+        note::RebalanceStarted{ref_, Generation(generation_), cause.reason, ref_of(cause.member)});
   // The first members of a group wait for the delay to pass, not for each other.
   if (previous_ != State::kEmpty) rebalance_.wait_ended(cause.member, scene.step.now());
   join_if_complete(scene);

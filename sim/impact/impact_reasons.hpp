@@ -17,8 +17,8 @@ namespace logarium::run {
 void hide_by_sequel(Impact::Wait& wait, const std::vector<CauseLog::Phase>& next);
 // See Cause::Underlying.
 void use_underlying_causes(std::vector<CauseLog::Phase>& phases);
-// The timeouts of a broker's silence, and the refusals under min ISR, are remembered for a moment
-// after it.
+// The timeouts of a broker's silence, and the refusals under min ISR or without a coordinator, are
+// remembered for a moment after it.
 void without_past_failures(std::vector<CauseLog::Phase>& phases);
 // A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
 void join_throttled(std::vector<CauseLog::Phase>& phases);

@@ -142,8 +142,8 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
   return advice;
 }
 
-// Whether a process of the client has ended and is still a member. No note tells of a session that
-// expires during a rebalance, so the coordinator is asked.
+// Whether a process of the client has ended and is still a member. No note tells of one that
+// a rebalance drops, so the coordinator is asked.
 bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   const auto end = clues_.ends.find(member);
   if (end == clues_.ends.end()) return false;

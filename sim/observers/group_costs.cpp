@@ -277,7 +277,7 @@ void GroupCosts::on_event(const world::World& world, const checkers::ClusterStat
   if (!members_.empty() && stops_member(event)) let_go_all(event.node, event.time);
 }
 
-// While a group assembles, no note tells of the members that join or leave.
+// While a group assembles, no note tells of the members that join, and a LeaveGroup has only one.
 void GroupCosts::on_request(const world::World& world, const world::EventView& event,
                             const Frame& frame) {
   using namespace protocol;

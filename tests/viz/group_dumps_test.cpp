@@ -39,8 +39,7 @@ std::string told_of_groups(const RunIndex& index) {
 }
 
 // Partition-seconds without an owner, as the run's report has them, with the group's first
-// assembly; no member of these stories stands still. Within a fiftieth, since a run file does not
-// hold who asked to leave while the group assembled.
+// assembly; no member of these stories stands still.
 void compare_with_report(const RunIndex& index) {
   const auto outcome = nlohmann::json::parse(index.info().outcome);
   const double reported = outcome.at("groups").at(0).at("partition_s_without_owner");
@@ -49,7 +48,7 @@ void compare_with_report(const RunIndex& index) {
   for (const GroupPartition& one : model.shown->partitions) {
     sum = sum + one.assembly + one.unread_in_all;
   }
-  CHECK(std::abs(static_cast<double>(sum.ns) / 1e9 - reported) < 0.1 + reported / 50);
+  CHECK(std::abs(static_cast<double>(sum.ns) / 1e9 - reported) < 0.1);
 }
 
 void compare_groups(const std::string& name) {
