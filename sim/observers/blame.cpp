@@ -171,6 +171,15 @@ bool Blame::heartbeats_fail(NodeIndex broker) const {
          !sessions()->heard_of(own.id) && healthy(broker) && healthy(*active);
 }
 
+std::string_view Blame::why_unheard(NodeIndex broker) const {
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  const std::string_view tls = tls_failure(broker, active);
+  const bool times_out = tls.empty() && active && !scene_.state.has_zookeeper() &&
+                         scene_.world.round_trip(broker, *active) >=
+                             milliseconds(config_of(broker).broker_heartbeat_interval_ms);
+  return times_out ? "their round trip is longer than broker.heartbeat.interval.ms" : tls;
+}
+
 // The controller, if it talks over a slow link to a ZooKeeper server that has dropped the broker.
 std::optional<NodeIndex> Blame::slow_controller(NodeId failed) const {
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
@@ -362,7 +371,7 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
                      min_isr, in_sync}};
   if (!held_back && in_sync + std::ssize(fenced) >= min_isr) {
     cause.peer = fenced.front();
-    cause.detail = tls_failure(*cause.peer, scene_.driver.watch().controller());
+    cause.detail = why_unheard(*cause.peer);
   }
   if (!held_back && !cause.peer &&
       std::ranges::any_of(partition.replicas, [this](NodeId id) { return has_full_disk(id); }))
@@ -415,10 +424,7 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
     const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
     if (!successor && eligible && node && heartbeats_fail(*node))
-      return {.why = Why::kNoLeader,
-              .node = node,
-              .peer = active,
-              .detail = tls_failure(*node, active)};
+      return {.why = Why::kNoLeader, .node = node, .peer = active, .detail = why_unheard(*node)};
   }
   if (successor) {
     // Enabling unclean elections starts none: the controller looks for them periodically.

@@ -236,6 +236,8 @@ class Blame {
   [[nodiscard]] bool leads_quorum(NodeIndex voter) const;
   [[nodiscard]] bool only_links_hinder(NodeIndex voter) const;
   [[nodiscard]] bool heartbeats_fail(NodeIndex broker) const;
+  // What makes them fail, as a Cause::detail; it may be empty.
+  [[nodiscard]] std::string_view why_unheard(NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> slow_controller(NodeId failed) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag(NodeIndex leader) const;

@@ -400,10 +400,12 @@ void ClientFeed::follow_refusals(Client& client, bool refused, Instant now) {
 void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer) {
   const Instant now = scene.world.now();
   const auto& open = scene.world.application(node)->history()->open();
-  if (scene.world.paused(node) &&
-      scene.world.application(node)->has_record_due(scene.world.clock(node).monotonic)) {
+  const Instant due =
+      scene.world.paused(node) ? scene.world.application(node)->next_record_at() : kNever;
+  if (due != kNever && due <= scene.world.clock(node).monotonic) {
+    const Duration overdue = scene.world.clock(node).monotonic - due;
     for (const PartitionRef ref : history_.partitions_of(history_.writers()[writer].topic))
-      history_.waiter(writer, ref).waits(now, now);
+      history_.waiter(writer, ref).waits(now - overdue, now);
   }
   const Instant oldest = open.empty() ? now : sent_at(open.front().uid).value_or(now);
   const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));

@@ -103,7 +103,9 @@ class ClientFeed {
 
   void count_sent(const workload::History& own, NodeIndex node, Instant now);
   void abandon_poll(const Scene& scene, NodeIndex node, Client& client);
-  void give_back(const Scene& scene, NodeIndex node, PartitionRef ref, const history::Range& range);
+  void end_hold(Client& client, Instant now);
+  // False if the group has committed past them, and the member will not process them any more.
+  bool give_back(const Scene& scene, NodeIndex node, PartitionRef ref, const history::Range& range);
   void follow_pause(const Scene& scene, NodeIndex node, Client& client);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
   void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,

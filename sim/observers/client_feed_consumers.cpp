@@ -62,31 +62,36 @@ void ClientFeed::abandon_poll(const Scene& scene, NodeIndex node, Client& client
     if (!repeats) history_.abandoned(*client.reader, ref, range);
     unprocessed.try_emplace(ref, range).first->second.next = range.next;
   }
-  client.held.clear();
-  for (const auto& [ref, range] : unprocessed) give_back(scene, node, ref, range);
+  // The wait of a paused member's records goes on if its group is to get them again.
+  for (const auto& [ref, range] : unprocessed) {
+    if (give_back(scene, node, ref, range)) client.held.erase(ref);
+  }
+  end_hold(client, scene.world.now());
 }
 
-void ClientFeed::give_back(const Scene& scene, NodeIndex node, PartitionRef ref,
+bool ClientFeed::give_back(const Scene& scene, NodeIndex node, PartitionRef ref,
                            const history::Range& range) {
   const history::ReaderId reader = *clients_[node.value()].reader;
   const checkers::GroupPartition* own = stored_by(scene, history_.readers()[reader], ref);
   // Another member may have taken them over from one that hung.
   const bool taken = history_.reading(reader, ref)->last_position > range.from ||
                      (own != nullptr && !own->owners.empty() && own->owners.back().node != node);
-  if (!taken && (own == nullptr || own->committed() <= range.from || scene.world.paused(node)))
-    history_.given_back(reader, ref, range, scene.world.now());
+  const bool passed = own != nullptr && own->committed() > range.from && !scene.world.paused(node);
+  if (!taken && !passed) history_.given_back(reader, ref, range, scene.world.now());
+  return !passed;
+}
+
+void ClientFeed::end_hold(Client& client, Instant now) {
+  for (const auto& [ref, range] : std::exchange(client.held, {})) {
+    const history::Reading& reading = *history_.reading(*client.reader, ref);
+    if (reading.next < range.next && reading.furthest == range.next)
+      history_.goes_on_at(*client.reader, ref, range.next, now);
+  }
 }
 
 // The records of a paused member wait from the time at which it would have finished them.
 void ClientFeed::follow_pause(const Scene& scene, NodeIndex node, Client& client) {
-  if (!scene.world.paused(node)) {
-    for (const auto& [ref, range] : std::exchange(client.held, {})) {
-      const history::Reading& reading = *history_.reading(*client.reader, ref);
-      if (reading.next < range.next && reading.furthest == range.next)
-        history_.goes_on_at(*client.reader, ref, range.next, scene.world.now());
-    }
-    return;
-  }
+  if (!scene.world.paused(node)) return end_hold(client, scene.world.now());
   const auto* member =
       dynamic_cast<const workload::GroupConsumerApplication*>(scene.world.application(node));
   if (member == nullptr || !member->holds_records() || !client.held.empty() ||

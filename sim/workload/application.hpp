@@ -86,8 +86,8 @@ class Application {
   [[nodiscard]] virtual const GroupHistory* group_history() const { return nullptr; }
   // What became of its transactions; null for applications that make none.
   [[nodiscard]] virtual const TransactionHistory* transaction_history() const { return nullptr; }
-  // Whether its load has a record to send by that time.
-  [[nodiscard]] virtual bool has_record_due(Instant) const { return false; }
+  // When its load has the next record to send. Copiers follow their inputs instead.
+  [[nodiscard]] virtual Instant next_record_at() const { return kNever; }
   // Whether it has a transaction to end, or load for more. Copiers follow their inputs instead.
   [[nodiscard]] virtual bool has_transactions_left() const { return false; }
   // Whether it has load for more transactions at that time, and no usable producer.

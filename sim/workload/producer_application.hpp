@@ -46,7 +46,7 @@ class ProducerApplication final : public Application {
   void end_load_at(Instant end) override { load_end_ = end; }
   void wake(const Now& now, Calls& out) override;
   void instructed(const Now& now, const Instruction& instruction, Calls& out) override;
-  [[nodiscard]] bool has_record_due(Instant now) const override { return next_deadline() <= now; }
+  [[nodiscard]] Instant next_record_at() const override { return next_deadline(); }
   [[nodiscard]] Instant next_deadline() const override {
     return next_at_ < load_end_ ? next_at_ : kNever;
   }

@@ -34,8 +34,8 @@ class TransactionalProducer final : public Application {
   void instructed(const Now& now, const Instruction& instruction, Calls& out) override;
   void end_load_at(Instant end) override;
   [[nodiscard]] Instant next_deadline() const override;
-  [[nodiscard]] bool has_record_due(Instant now) const override {
-    return !stays_fenced() && records_.has_record_due(now);
+  [[nodiscard]] Instant next_record_at() const override {
+    return stays_fenced() ? kNever : records_.next_record_at();
   }
   [[nodiscard]] const History* history() const override { return records_.history(); }
   [[nodiscard]] const TransactionHistory* transaction_history() const override {

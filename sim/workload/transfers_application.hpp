@@ -44,6 +44,9 @@ class TransfersApplication final : public Application {
   void end_load_at(Instant end) override { stop_at_ = end; }
   void wake(const Now& now, Calls& out) override;
   [[nodiscard]] Instant next_deadline() const override { return next_at_; }
+  [[nodiscard]] Instant next_record_at() const override {
+    return task_ == Task::kWaiting || task_ == Task::kBetweenLegs ? next_at_ : kNever;
+  }
   [[nodiscard]] const History* history() const override { return &history_; }
   [[nodiscard]] const TransactionHistory* transaction_history() const override {
     return &transactor_.history();

@@ -117,6 +117,11 @@ class Brokers(Case):
             text = call(['run'], {'clients': [producer(rate='20/s')], 'faults': [slow]}).stdout
             self.assertEqual('broker-2 is fenced' in text, fenced, text)
 
+    def test_such_a_round_trip_is_named(self):
+        slow = {'from': 'broker(2)', 'to': 'controllers', 'by': '1500ms'}
+        self.assertIn('longer than broker.heartbeat.interval.ms',
+                      self.last_outage(fault(4, 'latency', slow, 50))[1])
+
     def test_a_followers_attempts_to_connect_do_not_get_longer(self):
         for length in 77, 81, 86, 111:
             cut = fault(5, 'cut', {'from': 'broker(1)', 'to': 'broker(2)'}, length)

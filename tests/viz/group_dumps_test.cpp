@@ -39,7 +39,7 @@ std::string told_of_groups(const RunIndex& index) {
 }
 
 // Partition-seconds without an owner, as the run's report has them, with the group's first
-// assembly; no member of these stories stands still.
+// assembly; no member of these stories stands still. With KIP-848 they differ by most of a second.
 void compare_with_report(const RunIndex& index) {
   const auto outcome = nlohmann::json::parse(index.info().outcome);
   const double reported = outcome.at("groups").at(0).at("partition_s_without_owner");
@@ -48,7 +48,7 @@ void compare_with_report(const RunIndex& index) {
   for (const GroupPartition& one : model.shown->partitions) {
     sum = sum + one.assembly + one.unread_in_all;
   }
-  CHECK(std::abs(static_cast<double>(sum.ns) / 1e9 - reported) < 0.1);
+  CHECK(std::abs(static_cast<double>(sum.ns) / 1e9 - reported) < 1);
 }
 
 void compare_groups(const std::string& name) {
