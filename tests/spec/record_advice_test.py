@@ -226,7 +226,8 @@ class Waits(Case):
                                again['availability']['without_writes'][0]['total_s'], delta=0.2)
         self.assertIsNone(self.tried(result, 'session.timeout.ms')['other_wait'])
         self.assertRegex(call(['run'], scenario, '--explain').stdout,
-                         r'NO EFFECT: reads .*\n    but writes to t-\d wait [12].\d s instead of (8\.|9\.0)')
+                         r'NO EFFECT: reads .*\n'
+                         r'    but writes to t-\d wait [12].\d s instead of (8\.|9\.0)')
 
     def test_no_timeout_helps_a_client_that_is_cut_off_from_all_brokers(self):
         for how, to, named in (('stop', 'brokers', False), ('crash', 'brokers', False),
