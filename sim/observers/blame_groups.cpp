@@ -1,5 +1,6 @@
 // Blame: why no member of a group has a partition.
 #include <algorithm>
+#include <ranges>
 #include <vector>
 
 #include "engine/client/client_node.hpp"
@@ -38,6 +39,12 @@ std::optional<NodeIndex> last_owner(const Scene& scene, GroupRef group, Partitio
   return shared == costs->second.partitions.end() ? std::nullopt : shared->second.last;
 }
 
+// A member that goes away during a rebalance is a further reason, but no new start.
+bool was_restarted(const Rebalance& one) {
+  return std::ranges::any_of(one.reasons | std::views::drop(1),
+                             [](const RebalanceReason& later) { return !puts_out(later.reason); });
+}
+
 // Whether the group's last rebalance began without members, and has not been restarted since.
 // A coordinator that has lost records may have loaded a former member, which does not join.
 bool began_empty(const Scene& scene, const checkers::GroupState& state) {
@@ -49,7 +56,7 @@ bool began_empty(const Scene& scene, const checkers::GroupState& state) {
   const auto group = costs.groups().find(ref);
   if (group == costs.groups().end()) return false;
   const std::vector<Rebalance>& all = group->second.rebalances.all();
-  return all.size() > 1 && all.back().reasons.size() == 1 &&
+  return all.size() > 1 && !all.back().reasons.empty() && !was_restarted(all.back()) &&
          all[all.size() - 2].end == Rebalance::End::kNobodyLeft;
 }
 
@@ -74,7 +81,7 @@ bool is_first_attempt(const GroupCosts& costs, GroupRef ref) {
   const auto group = costs.groups().find(ref);
   if (group == costs.groups().end()) return true;
   const std::vector<Rebalance>& all = group->second.rebalances.all();
-  return all.empty() || (all.size() == 1 && all.back().reasons.size() <= 1);
+  return all.empty() || (all.size() == 1 && !was_restarted(all.back()));
 }
 
 // Whether the last rebalance made an assignment for a member that never received it.
