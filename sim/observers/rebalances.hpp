@@ -62,8 +62,8 @@ class Rebalances {
  private:
   Rebalance& under_way(const At& began);
 
-  std::vector<Rebalance> all_;
-  std::int64_t repeated_ = 0;  // in order
+  std::vector<Rebalance> all_;  // in order
+  std::int64_t repeated_ = 0;
 };
 
 // Whether the reason takes the member out of its group.
