@@ -27,8 +27,8 @@ struct Config {
   Duration commit_timeout = seconds(5);
   Duration retention = seconds(7LL * 24 * 60 * 60);
   Duration retention_check_interval = seconds(600);
-  // A classic member's heartbeat waits for earlier writes, except in Kafka's older coordinator.
-  bool heartbeats_wait = true;
+  // Requests of classic members wait for earlier writes, except in Kafka's older coordinator.
+  bool members_wait = true;
   Rules rules = {};
 };
 

@@ -193,6 +193,20 @@ void Group::remove(const Scene& scene, Number member) {
   members_.remove(member);
 }
 
+// As in Kafka, the member still counts as waiting.
+void Group::refuse_waiting(const Scene& scene, CallId call, ErrorCode why) const {
+  const auto refuse = [&](auto response) {
+    response.error_code = why;
+    scene.out.answer(call, std::move(response));
+    scene.out.refused.insert(call);
+  };
+  for (const auto& [number, member] : members_.all()) {
+    MARK_IF(member.join == call, "group: a JoinGroup fails with earlier writes");
+    if (member.join == call) refuse(protocol::JoinGroupResponse());
+    if (member.sync == call) refuse(protocol::SyncGroupResponse());
+  }
+}
+
 void Group::expire_session(const Scene& scene, Number number) {
   Cause cause{note::RebalanceReason::kSessionExpired};
   if (const Members::Pending* pending = members_.pending(number)) {

@@ -85,6 +85,7 @@ class Group {
   // ---- what became of a write ------------------------------------------------------------------
   void assigned(const Scene& scene, const AssignmentFollows& written);
   void not_assigned(const Scene& scene, const AssignmentFollows& written, protocol::ErrorCode why);
+  void refuse_waiting(const Scene& scene, CallId call, protocol::ErrorCode why) const;
   void rejoined(const Scene& scene, const RejoinFollows& written);
   void not_rejoined(const Scene& scene, const RejoinFollows& written, protocol::ErrorCode why);
 

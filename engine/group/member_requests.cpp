@@ -45,6 +45,7 @@ void Coordinator::join(StepContext& step, const Call& call) {
                                step.wall());
   }
   group->join(scene(step, place.shard->partition()), call, request);
+  if (config_.members_wait) out_.writes.push_back({{}, RefusalFollows{group->number(), call.id}});
   flush(step, *place.shard);
 }
 
@@ -60,6 +61,7 @@ void Coordinator::sync(StepContext& step, const Call& call) {
   Group* group = place.shard->find(request.group_id);
   if (group == nullptr) return answer_error(call, ErrorCode::kUnknownMemberId);
   group->sync(scene(step, place.shard->partition()), call, request);
+  if (config_.members_wait) out_.writes.push_back({{}, RefusalFollows{group->number(), call.id}});
   flush(step, *place.shard);
 }
 
@@ -84,7 +86,7 @@ void Coordinator::heartbeat(StepContext& step, const Call& call) {
   }
   const bool accepted = response.error_code == ErrorCode::kNone ||
                         response.error_code == ErrorCode::kRebalanceInProgress;
-  if (accepted && place.shard != nullptr && config_.heartbeats_wait) {
+  if (accepted && place.shard != nullptr && config_.members_wait) {
     out_.writes.push_back(
         {{},
          ReplyFollows{call.id, call.body, call.version,
@@ -111,7 +113,8 @@ void Coordinator::leave(StepContext& step, const Call& call) {
     return flush(step, *place.shard);
   }
   Group::Left left;
-  if (Group* group = place.shard->find(request.group_id)) {
+  Group* group = place.shard->find(request.group_id);
+  if (group != nullptr) {
     left = group->leave(scene(step, place.shard->partition()), leaving);
   } else {
     for (const auto& who : leaving) {
@@ -121,7 +124,14 @@ void Coordinator::leave(StepContext& step, const Call& call) {
       result.error_code = ErrorCode::kUnknownMemberId;
     }
   }
-  out_.answers.push_back({call.id, leave_response(call, left)});
+  if (group != nullptr && config_.members_wait) {
+    // The last member also waits for the record of the empty group.
+    if (out_.writes.empty()) out_.writes.emplace_back();
+    out_.writes.back().follows =
+        ReplyFollows{call.id, call.body, call.version, leave_response(call, left)};
+  } else {
+    out_.answers.push_back({call.id, leave_response(call, left)});
+  }
   flush(step, *place.shard);
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -41,6 +42,11 @@ struct ReplyFollows {
   std::int16_t version = 0;
   MessageRef response;
 };
+// A JoinGroup or SyncGroup: refused if it still waits when the writes before it time out.
+struct RefusalFollows {
+  GroupNumber group;
+  CallId call;
+};
 // The leader's assignment of a generation: told to all members once it is committed.
 struct AssignmentFollows {
   GroupNumber group;
@@ -74,8 +80,8 @@ struct DeletedGroup {
   std::size_t index = 0;  // in the request
   protocol::ErrorCode error = protocol::ErrorCode::kNone;
 };
-using Follows = std::variant<NothingFollows, ReplyFollows, AssignmentFollows, RejoinFollows,
-                             RemovalFollows, CompletionFollows, DeletedGroup>;
+using Follows = std::variant<NothingFollows, ReplyFollows, RefusalFollows, AssignmentFollows,
+                             RejoinFollows, RemovalFollows, CompletionFollows, DeletedGroup>;
 
 // The producer whose transaction some offsets belong to.
 struct InTransaction {
@@ -97,9 +103,11 @@ struct Outbox {
   std::vector<event::Answer> answers;
   std::vector<Write> writes;
   std::vector<DeletedGroup> deleted;
+  std::set<CallId> refused;  // have their answer, though the group still waits with them
 
   template <class Response>
   void answer(CallId call, Response response) {
+    if (refused.erase(call) > 0) return;
     answers.push_back({call, std::make_shared<Response>(std::move(response))});
   }
 };

@@ -294,6 +294,8 @@ void Shard::fail(const Scene& scene, Follows& follows, ErrorCode why) {
   if (const auto* reply = std::get_if<ReplyFollows>(&follows)) {
     scene.out.answers.push_back(
         {reply->call, protocol::error_response(*reply->request, reply->version, told)});
+  } else if (const auto* refusal = std::get_if<RefusalFollows>(&follows)) {
+    if (Group* group = find(refusal->group)) group->refuse_waiting(scene, refusal->call, told);
   } else if (const auto* assignment = std::get_if<AssignmentFollows>(&follows)) {
     if (Group* group = find(assignment->group)) group->not_assigned(scene, *assignment, told);
   } else if (const auto* rejoin = std::get_if<RejoinFollows>(&follows)) {

@@ -74,11 +74,12 @@ void InternalPartitions::stop(Env& env) {
 std::variant<log::Appended, ErrorCode> InternalPartitions::append(Env& env, PartitionRef ref,
                                                                   LeaderEpoch epoch,
                                                                   protocol::Batch batch,
-                                                                  std::optional<log::Guard> guard) {
+                                                                  std::optional<log::Guard> guard,
+                                                                  bool needs_min_isr) {
   const auto slot = led_in(env, ref, epoch);
   if (!slot) return ErrorCode::kNotLeaderOrFollower;
   Partition& partition = env.replicas.touch(*slot);
-  if (partition.too_few_in_sync(env.setup)) return ErrorCode::kNotEnoughReplicas;
+  if (needs_min_isr && partition.too_few_in_sync(env.setup)) return ErrorCode::kNotEnoughReplicas;
   const auto wrong =
       log::admit(batch, *partition.topic().log, env.port.step.wall(), env.setup.rules);
   if (wrong) return wrong->error;

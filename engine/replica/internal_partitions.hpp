@@ -1,7 +1,7 @@
 #pragma once
 // InternalPartitions: the entrance by which a coordinator of this process uses the partitions of
 // internal topics that this broker leads: it is told when it may (LeadershipGained, LeadershipLost)
-// and how far they are committed, appends to them as acks=all would, and reads them back.
+// and how far they are committed, appends to them, and reads them back.
 //
 // It keeps no coordinator's state and answers no requests. Clients read these partitions through
 // Fetches like any other and may not write to them (Produces).
@@ -24,7 +24,8 @@ class InternalPartitions {
   // bytes, unless its first batch is larger.
   std::variant<log::Appended, protocol::ErrorCode> append(Env& env, PartitionRef ref,
                                                           LeaderEpoch epoch, protocol::Batch batch,
-                                                          std::optional<log::Guard> guard);
+                                                          std::optional<log::Guard> guard,
+                                                          bool needs_min_isr);
   void read(Env& env, PartitionRef ref, LeaderEpoch epoch, Offset from);
 
   // The partition changed. REQUIRES: its topic is internal.

@@ -177,7 +177,8 @@ std::variant<log::Appended, protocol::ErrorCode> Manager::append_local(rpc::Port
                                                                        LocalAppend append) {
   Env env = state_->env(port);
   const auto result = state_->internal_partitions.append(env, append.partition, append.epoch,
-                                                         std::move(append.batch), append.guard);
+                                                         std::move(append.batch), append.guard,
+                                                         append.needs_min_isr);
   state_->settle(env);
   return result;
 }

@@ -108,16 +108,17 @@ class Manager {
     LeaderEpoch epoch;
     protocol::Batch batch;  // based at 0; of a transaction with sequence 0, else without producer
     std::optional<log::Guard> guard{};  // of guard_local
+    bool needs_min_isr = true;
   };
   // As Partition::guard. When it is empty, the append must follow in the same step.
   [[nodiscard]] std::optional<log::Guard> guard_local(rpc::Port& port, PartitionRef partition,
                                                       ProducerId producer, ProducerEpoch epoch,
                                                       Joining joining);
-  // Appends with the checks of acks=all. The place is told at once, before the write is done; that
+  // Appends as the leader. The place is told at once, before the write is done; that
   // the batch is committed is told by a CommittedTo whose end is not below its `next`. Errors:
   // NOT_LEADER_OR_FOLLOWER unless LeadershipGained named this epoch last, NOT_ENOUGH_REPLICAS below
-  // min.insync.replicas, and what log::admit and Log::check_transaction refuse, such as
-  // MESSAGE_TOO_LARGE. Then nothing was appended.
+  // min.insync.replicas if it needs that, and what log::admit and Log::check_transaction refuse,
+  // such as MESSAGE_TOO_LARGE. Then nothing was appended.
   [[nodiscard]] std::variant<log::Appended, protocol::ErrorCode> append_local(rpc::Port& port,
                                                                               LocalAppend append);
   // Reads from `from` towards the log end; from the log start when `from` lies below it. Answered

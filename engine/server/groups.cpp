@@ -29,7 +29,7 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules, bool zoo
           .commit_timeout = milliseconds(config.offsets_commit_timeout_ms),
           .retention = capped_duration(config.offsets_retention_minutes, seconds(60).ns),
           .retention_check_interval = milliseconds(config.offsets_retention_check_interval_ms),
-          .heartbeats_wait = !zookeeper,
+          .members_wait = !zookeeper,
           .rules = rules};
 }
 
@@ -48,7 +48,8 @@ constexpr std::int16_t kOffsetsJoinFrom = 5;
 }  // namespace
 
 Groups::Groups(const BrokerConfig& config, const Rules& rules, bool zookeeper)
-    : coordinator_(config_of(config, rules, zookeeper)), topic_(offsets_topic(config)) {}
+    : coordinator_(config_of(config, rules, zookeeper)),
+      topic_(offsets_topic(config), /*needs_min_isr=*/zookeeper) {}
 
 void Groups::handle(const Surroundings& with, const rpc::Request& request, Verifier& verifier) {
   const group::Call call = call_of(request);

@@ -44,7 +44,8 @@ std::optional<coordinator::Appended> StateTopic::perform(const Surroundings& wit
   }
   auto& append = std::get<coordinator::event::Append>(event);
   const auto outcome = with.replicas.append_local(
-      with.port, {ref(append.partition), append.epoch, std::move(append.batch), guard});
+      with.port,
+      {ref(append.partition), append.epoch, std::move(append.batch), guard, needs_min_isr_});
   if (const auto* written = std::get_if<log::Appended>(&outcome)) {
     return coordinator::Appended{append.partition, written->base};
   }

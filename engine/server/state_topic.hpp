@@ -34,7 +34,10 @@ class StateTopic {
     std::int16_t replication_factor = 0;
     Properties configs;
   };
-  explicit StateTopic(Making making) : making_(std::move(making)) {}
+  // Without `needs_min_isr` a write is appended under min ISR, and committed when the ISR has
+  // grown.
+  explicit StateTopic(Making making, bool needs_min_isr = true)
+      : making_(std::move(making)), needs_min_isr_(needs_min_isr) {}
 
   // Has the topic created if there is none.
   void provide(rpc::Port& port, AutoTopics& topics) const;
@@ -87,6 +90,7 @@ class StateTopic {
                                                std::optional<log::Guard> guard) const;
 
   Making making_;
+  bool needs_min_isr_;
   std::optional<Uuid> id_;
   // Partitions that this broker leads, under the id that the topic had when that began.
   std::map<PartitionIndex, Uuid> leading_;

@@ -112,8 +112,8 @@ constexpr std::array kExcuses = {
               "The whole cluster, from then on. It does not end.",
               "scenarios/loss/forgotten-quorum.json", true},
     ExcuseRow{Excuse::kUnstoredEmptyGroup, "unstored-empty-group", "G8",
-              "The last member left a classic group while its partition of __consumer_offsets was "
-              "under min ISR. The refused write is not repeated.",
+              "In ZooKeeper mode the last member left a group while its partition of "
+              "__consumer_offsets was under min ISR. The refused write is not repeated.",
               "That group at that coordinator, while it stays empty.",
               "scenarios/excuses/unstored-empty-group.json"},
     ExcuseRow{

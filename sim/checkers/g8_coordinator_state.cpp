@@ -64,7 +64,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   void hear(const ClusterState& state, const ClusterState::At& at,
             const note::GroupStateChanged& changed) {
     unstored_.erase({changed.group, at.node});
-    if (changed.state != note::GroupState::kEmpty) return;
+    if (changed.state != note::GroupState::kEmpty || !state.has_zookeeper()) return;
     // The note does not say which partition keeps the group.
     for (const PartitionRef ref : homes_) {
       const PartitionState* home = state.find(ref);

@@ -65,6 +65,23 @@ class Heartbeats(Case):
                          (1, 0))
 
 
+class UnderMinIsr(Case):
+    TOPICS = [{'name': 't', 'assignment': [[3]]},
+              {'name': '__consumer_offsets', 'assignment': [[1, 2]],
+               'config': {'min.insync.replicas': 2}}]
+
+    def after_a_crash(self, metadata):
+        faults = [fault(10, 'stop', 'broker(2)', 30), fault(28, 'crash', 'client(w-1)', 30)]
+        return run(cluster={'metadata': metadata}, topics=self.TOPICS, faults=faults,
+                   clients=[WRITER, member(name='w')], phases=PHASES)
+
+    def test_a_failed_commit_takes_effect_when_the_isr_has_grown(self):
+        self.assertLess(self.after_a_crash('kraft')['counts']['delivered twice'], 200)
+
+    def test_in_zookeeper_mode_it_is_refused(self):
+        self.assertGreater(self.after_a_crash('zookeeper')['counts']['delivered twice'], 350)
+
+
 class SlowCommits(Case):
     def test_a_slow_link_stalls_reads_however_the_member_commits(self):
         slow = fault(10, 'latency', {'from': 'client(w-1)', 'by': '5s'}, 60)

@@ -1,6 +1,7 @@
 // Classic groups: how members come to a generation and an assignment, and what ends it.
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "engine/config/rules.hpp"
 #include "tests/unit/engine/group/house.hpp"
@@ -211,6 +212,54 @@ TEST_CASE("a leader that assigns again before its first assignment is committed"
     house.commit_all();
     CHECK(house.beat(only.id, 1) == ErrorCode::kNone);
   }
+}
+
+TEST_CASE("a waiting JoinGroup fails with an earlier write, and its member counts as joined") {
+  const bool waits = GENERATE(true, false);
+  Config config;
+  config.members_wait = waits;
+  House house(config);
+  const Pair pair = settle_two(house);
+  house.hold_commits();
+  house.commit({.member = pair.leader, .generation = pair.generation});
+  const House::Member third = house.enter();
+  house.pass(milliseconds(4'999));
+  CHECK(house.answer<JoinGroupResponse>(third.call) == nullptr);
+  house.pass(milliseconds(1));
+  const auto* refused = house.answer<JoinGroupResponse>(third.call);
+  REQUIRE((refused != nullptr) == waits);
+  if (waits) CHECK(refused->error_code == ErrorCode::kCoordinatorNotAvailable);
+  house.join({.member = pair.other});
+  const CallId leading = house.join({.member = pair.leader});
+  CHECK(house.answer<JoinGroupResponse>(leading)->members.size() == 3);
+}
+
+TEST_CASE("a JoinGroup outlasts an earlier write that is committed in time") {
+  House house;
+  const Pair pair = settle_two(house);
+  house.hold_commits();
+  house.commit({.member = pair.leader, .generation = pair.generation});
+  const House::Member third = house.enter();
+  house.commit_all();
+  house.pass(seconds(6));
+  CHECK(house.answer<JoinGroupResponse>(third.call) == nullptr);
+}
+
+TEST_CASE("LeaveGroup takes effect at once, and its response waits for the writes before it") {
+  House house;
+  const Pair pair = settle_two(house);
+  house.hold_commits();
+  house.commit({.member = pair.leader, .generation = pair.generation});
+  auto request = std::make_shared<protocol::LeaveGroupRequest>();
+  request->group_id = house.group()->id();
+  request->members.emplace_back().member_id = pair.other;
+  const CallId call = house.ask(std::move(request), 5);
+  CHECK(house.state() == "PreparingRebalance");
+  CHECK(house.answer<protocol::LeaveGroupResponse>(call) == nullptr);
+  const bool commits = GENERATE(true, false);
+  commits ? house.commit_all() : house.pass(seconds(5));
+  CHECK(house.answer<protocol::LeaveGroupResponse>(call)->error_code ==
+        (commits ? ErrorCode::kNone : ErrorCode::kCoordinatorNotAvailable));
 }
 
 TEST_CASE("the last member to leave empties the group") {
