@@ -117,6 +117,9 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
   for (const std::string& key : {id, std::string()}) {
     const auto file = facts.consumers.find(key);
     if (file == facts.consumers.end()) continue;
+    const std::string who = key.empty() ? "all consumers get" : "group " + key + " gets";
+    for (const std::string& name : file->second.files)
+      facts.notes.add(Notes::Kind::kMapped, who + " the configs of", name);
     for (const auto& [name, value] : file->second.config) {
       if (given.emplace(name, value).first->second != value)
         facts.notes.add(Notes::Kind::kAssumed, "the file that names a group decides its", name);

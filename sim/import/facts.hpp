@@ -53,6 +53,7 @@ struct GroupFacts {
   std::optional<BrokerId> coordinator = {};
   std::map<std::string, std::string> owners = {};  // members, by "topic partition"
   std::string rack = {};                           // client.rack
+  std::vector<std::string> files = {};             // of its client properties
 };
 
 // How a scenario differs from the cluster, or may differ.

@@ -233,10 +233,7 @@ bool add_clients(const Entries& entries, const std::string& file, Facts& facts) 
     if (std::string rack = take_value(consumer->given, "client.rack"); !rack.empty())
       consumers.rack = std::move(rack);
     add_client(ConfigKind::kConsumer, *consumer, consumers.config, facts.notes);
-    facts.notes.add(
-        Notes::Kind::kMapped,
-        (group.empty() ? "all consumers get" : "group " + group + " gets") + " the configs of",
-        file);
+    consumers.files.push_back(file);
   }
   return producer || consumer;
 }

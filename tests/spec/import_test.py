@@ -411,6 +411,12 @@ class Import(unittest.TestCase):
             self.assertEqual('decides the partition.assignment.strategy of: my' in self.notes,
                              noted, self.notes)
 
+    def test_only_a_group_that_is_imported_gets_its_client_file(self):
+        for group, exists in ('my app', True), ('other', False):
+            self.imported(OFFSETS + CLEAN, clients=[f'group.id={group}\n'])
+            self.assertEqual(f'group {group} gets the configs' in self.notes, exists, self.notes)
+            self.assertEqual('groups that do not exist' in self.notes, not exists, self.notes)
+
     def test_groups_come_from_each_table(self):
         members = (
             'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT\n'
