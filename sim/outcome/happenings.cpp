@@ -116,6 +116,8 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     std::string end = "end of " + text;
     for (const NodeIndex node : faults[i].kept_down)
       end += fmt::format("; another fault keeps {} down", run.world().name(node));
+    for (const NodeIndex node : faults[i].stopping)
+      end += fmt::format("; {} starts when its shutdown is over", run.world().name(node));
     out.push_back({at + *faults[i].lasted, end, Happening::Kind::kFault});
   }
   for (const scenario::LateAnswer& late : run.driver().late_answers())

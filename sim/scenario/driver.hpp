@@ -102,6 +102,7 @@ struct Realised {
   std::optional<Duration> lasted;                // of what was ended by an action
   std::uint64_t strike = 0;                      // Driver::strikes() then
   std::vector<world::NodeIndex> kept_down = {};  // by another fault, when this one ended
+  std::vector<world::NodeIndex> stopping = {};   // still, when it ended
 };
 
 class Driver final : public world::Observer {

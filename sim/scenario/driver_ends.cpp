@@ -131,6 +131,7 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   for (const NodeIndex node : running.hit.nodes) {
     if (world.state(node) != world::ProcessState::kUp && !starts_later(world, node))
       realised.kept_down.push_back(node);
+    if (shutdowns_.to_restart.contains(node)) realised.stopping.push_back(node);
   }
 }
 

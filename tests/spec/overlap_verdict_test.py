@@ -170,6 +170,13 @@ class Overlaps(Case):
         ends = [one['time_s'] for one in result['timeline'] if one['what'].startswith('end of')]
         self.assertEqual([round(at - result['ready_s']) for at in ends], [4, 4])
 
+    def test_the_end_of_a_stop_says_if_the_shutdown_goes_on(self):
+        def ends(*more):
+            result = run(faults=[during(5, 8, stop='broker(1)'), *more])
+            return [one['what'] for one in result['timeline'] if 'end of stop' in one['what']]
+        self.assertIn('starts when its shutdown is over', ends(during(4, 12, pause='controllers'))[0])
+        self.assertNotIn('shutdown', ends()[0])
+
     def test_a_heal_ends_only_the_faults_of_its_nodes(self):
         def healed(node, fault):
             return self.outage(during(5, 35, **fault), {'at': '20s', 'heal': node})
