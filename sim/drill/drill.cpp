@@ -314,6 +314,16 @@ void note_weak_acks(Drill& drill) {
   }
 }
 
+void note_transactions(Drill& drill) {
+  const auto has_them = [](const scenario::Client& client) {
+    return scenario::transaction_duration_of(client).has_value();
+  };
+  if (std::ranges::none_of(drill.steady.clients, has_them)) return;
+  drill.notes.emplace_back(
+      "a producer sends nothing while its transaction is stalled, so \"produce p99\" lacks that "
+      "wait");
+}
+
 // Without clients that need such a topic, no failure and no risk shows how it would be created.
 void note_unused_internal_topics(Drill& drill) {
   const scenario::ConfigMap& config = drill.steady.cluster.config;
@@ -449,6 +459,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_idle_topics(drill, options.lasts);
   note_brokers_without_rack(drill);
   note_weak_acks(drill);
+  note_transactions(drill);
   note_unread_topics(drill);
   note_unclean_elections(drill);
   if (const std::string_view tight = scenario::tight_setting(drill.steady); !tight.empty())

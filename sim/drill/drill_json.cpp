@@ -39,6 +39,7 @@ Json failure_json(const Failure& failure, const Measured& one) {
               {"p99_end_to_end_latency_s", to_seconds(one.p99_end_to_end_ms)}};
   out.update(impact_json(one.all));
   out["causes"] = one.causes;
+  out["unended"] = one.unended;
   out["exits"] = one.exits;
   Json& topics = out["topics"] = Json::object();
   for (const auto& [name, impact] : one.topics) topics[name] = impact_json(impact);

@@ -42,10 +42,13 @@ std::string table_text(const Drill& drill, const Findings& findings) {
                                                  "writes", "reads", "commits", "produce p99",
                                                  "verdict"}};
   for (const auto& [failure, one] : findings.rows) {
+    const auto figure = [&unended = one.unended](const char* name, std::int64_t ms) {
+      return (unended.contains(name) ? "> " : "") + wait_text(ms);
+    };
     rows.push_back(
         {printable(drill.failures[failure].title), count_text(one.all.lost), count_text(one.failed),
-         count_text(one.all.partitions), wait_text(one.all.writes_ms), wait_text(one.all.reads_ms),
-         wait_text(one.all.commits_ms),
+         count_text(one.all.partitions), figure("writes", one.all.writes_ms),
+         figure("reads", one.all.reads_ms), figure("commits", one.all.commits_ms),
          one.p99_write_ms < 1000 && one.any_acked ? fmt::format("{} ms", one.p99_write_ms)
                                                   : wait_text(one.p99_write_ms),
          std::string(to_string(one.verdict)) + records_text(one, kMissed)});
@@ -90,6 +93,10 @@ std::string details_text(const Drill& drill, const Findings& findings) {
     }
     if (!names.empty()) out += "    topics   " + some_of(std::move(names)) + '\n';
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
+    if (!one.unended.empty()) {
+      out += fmt::format("    no end   {} still wait when the run ends\n",
+                         fmt::join(one.unended, ", "));
+    }
     for (const auto& [reason, servers] : one.exits) {
       out += fmt::format("    exits    {}: {}\n", some_of({servers.begin(), servers.end()}),
                          printable(reason));

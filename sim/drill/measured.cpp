@@ -28,7 +28,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_m
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, may_miss_loss, possible_losses,
                                    digest, all, transactions, topics, failed, outage_ms, errors,
                                    records, any_acked, p99_write_ms, p99_end_to_end_ms, causes,
-                                   exits, settings, owners, trials, plots)
+                                   exits, settings, owners, trials, plots, unended)
 
 namespace {
 
@@ -204,22 +204,40 @@ void add_wait(const Impact::Wait& wait, std::int64_t ClientImpact::*figure, Clie
   sum.*figure = std::max(sum.*figure, ms);
 }
 
+// No other wait shows how long a transaction has needed an internal topic.
+void add_internal_parts(const Impact::Wait& wait, Measured& out) {
+  std::map<std::string, Duration> parts;
+  for (const Impact::Reason& reason : wait.reasons) {
+    const std::string topic = reason.via.substr(0, reason.via.rfind('-'));
+    if (metadata::is_internal(topic)) parts[topic] = parts[topic] + reason.lasted;
+  }
+  for (const auto& [topic, lasted] : parts) {
+    if (lasted <= history::kStall) continue;
+    std::int64_t& longest = out.topics[topic].commits_ms;
+    longest = std::max(longest, lasted.whole_ms());
+  }
+}
+
 // A client whose transaction is stalled writes to none of its partitions, although none of its
 // records may be waiting there.
 void add_stalled_writers(const scenario::Model& model, const Layout& layout, const Impact& impact,
-                         PeriodsByPartition& outages, Measured& out) {
+                         PeriodsByPartition& partitions, PeriodsByPartition& outages,
+                         Measured& out) {
   std::multimap<std::string, std::string> written;  // by transactional id
   for (const scenario::TransactionalNode& node : scenario::transactional_nodes(model))
     written.emplace(node.id, model.clients[node.client].topic);
   for (const Impact::Wait& wait : impact.uncommitted) {
     add_wait(wait, &ClientImpact::commits_ms, out.transactions);
+    add_internal_parts(wait, out);
     const std::vector<history::Period> periods = without_batching(wait);
     for (auto [one, end] = written.equal_range(wait.who); one != end; ++one) {
       const std::string& topic = one->second;
       add_wait(wait, &ClientImpact::commits_ms, out.topics[topic]);
       if (!layout.topics.contains(topic)) continue;
-      for (const auto& [index, bytes] : layout.topics.at(topic).in_use)
-        outages[{topic, static_cast<std::int32_t>(index)}].append_range(periods);
+      for (const auto& [index, bytes] : layout.topics.at(topic).in_use) {
+        for (PeriodsByPartition* of : {&partitions, &outages})
+          (*of)[{topic, static_cast<std::int32_t>(index)}].append_range(periods);
+      }
     }
   }
 }
@@ -229,6 +247,11 @@ void add_waits(const scenario::Model& model, const Layout& layout, const Impact&
   PeriodsByPartition partitions, outages;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
     for (ClientImpact* sum : {&out.all, &out.topics[topic]}) add_wait(wait, figure, *sum);
+    if (wait.stretches.back().open) {
+      out.unended.insert(figure == &ClientImpact::writes_ms  ? "writes"
+                         : figure == &ClientImpact::reads_ms ? "reads"
+                                                             : "commits");
+    }
     if (wait.topic.empty() && wait.group.empty()) {
       out.topics[topic].stalls_transactions = metadata::is_internal(topic);
       return;
@@ -239,7 +262,7 @@ void add_waits(const scenario::Model& model, const Layout& layout, const Impact&
     for (const Impact::Stretch& one : wait.stretches)
       partitions[{topic, wait.partition}].push_back({one.from, one.to});
   });
-  add_stalled_writers(model, layout, impact, outages, out);
+  add_stalled_writers(model, layout, impact, partitions, outages, out);
   for (const auto& [partition, periods] : partitions) {
     const std::int64_t ms = history::time_covered(periods).whole_ms();
     for (ClientImpact* sum : {&out.all, &out.topics[partition.first]}) {

@@ -62,9 +62,10 @@ struct Measured {
   ClientImpact transactions;  // their waits, for whatever reason
   // Those with any impact. Offset commits count for __consumer_offsets. A transaction counts for
   // the topic that its client writes, and for the one that it mostly waited for, by default
-  // __transaction_state.
+  // __transaction_state; for other internal ones as long as it waited for them.
   std::map<std::string, ClientImpact> topics;
-  std::int64_t failed = 0;  // records
+  std::set<std::string> unended;  // "writes", "reads" or "commits" still waited at the end
+  std::int64_t failed = 0;        // records
   // As ClientImpact::partition_ms, without the time in which clients waited to fill a batch or
   // fetch. The offset commits of a group count as one partition, and a transaction as all that
   // its client writes.

@@ -63,11 +63,8 @@ class RiskFinder {
     const std::int64_t factor =
         tight ? std::max(before, std::min<std::int64_t>(3, std::ssize(layout_.brokers))) : before;
     std::vector<std::string> changes;
-    if (topic.min_insync_replicas >= factor && factor > 2) {
-      topic.min_insync_replicas = factor - 1;
-      topic.lower_min_isr.clear();
-      changes.push_back(fmt::format("min.insync.replicas={}", factor - 1));
-    }
+    const std::int64_t min_isr = topic.min_insync_replicas;
+    lower_min_isr(topic, factor - 1);
     bool moved = false;
     for (ReplicaIds& replicas : topic.assignment) {
       if (replicas.size() > 1 && survivors(replicas) < topic.min_insync_replicas) {
@@ -80,6 +77,11 @@ class RiskFinder {
       replicas = filled(replicas, factor, {});
     }
     add_replicas_for_racks(topic, factor);
+    std::int64_t left = min_isr;
+    for (const ReplicaIds& replicas : topic.assignment) left = std::min(left, survivors(replicas));
+    lower_min_isr(topic, left);
+    if (topic.min_insync_replicas != min_isr)
+      changes.push_back(fmt::format("min.insync.replicas={}", topic.min_insync_replicas));
     if (const std::int64_t after = scenario::fewest_replicas(topic.assignment); after != before)
       changes.insert(changes.begin(), fmt::format("replication factor {}", after));
     if (moved) changes.emplace_back("replicas spread over the racks");
@@ -87,6 +89,12 @@ class RiskFinder {
   }
 
  private:
+  static void lower_min_isr(Layout::Topic& topic, std::int64_t to) {
+    if (to < 2 || to >= topic.min_insync_replicas) return;
+    topic.min_insync_replicas = to;
+    topic.lower_min_isr.clear();
+  }
+
   // The least factor that ends the risk, if there is one. Two racks need twice min.insync.replicas.
   void add_replicas_for_racks(Layout::Topic& topic, std::int64_t factor) {
     if (kinds(topic).empty()) return;

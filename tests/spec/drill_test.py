@@ -264,7 +264,7 @@ class Drill(unittest.TestCase):
     def test_a_stretch_cluster_needs_twice_min_insync_replicas(self):
         for brokers, advice, remaining in (
             (6, 'replication factor 6', []),
-            (5, '', ['too few replicas outside one rack']),
+            (5, 'min.insync.replicas=2', []),
         ):
             scenario = cluster([topic('wide', [1, 2, 3, 4], 3)])
             scenario['cluster'] |= {'brokers': brokers, 'racks': ['a', 'b']}

@@ -29,6 +29,33 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
+    def test_a_stalled_transaction_holds_all_partitions_of_its_producer(self):
+        scenario = {'cluster': {'config': {'transaction.state.log.min.isr': 3}},
+                    'topics': [{'name': 't', 'partitions': 4}],
+                    'clients': [producer(rate='8/s', keys={'uniform': [0, 999]},
+                                         config={'transactional.id': 'x'})]}
+        worst = self.worst(scenario, '--only', 'broker')
+        self.assertEqual((worst['partitions'], worst['unended']), (4, []))
+        self.assertIn('"produce p99" lacks that wait', report('broker', '--no-advice', **scenario))
+
+    def test_a_wait_without_an_end_is_marked(self):
+        """The only replica of the transaction log forgets a transaction."""
+        config = {'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1}
+        scenario = {'topics': [{'name': name, 'partitions': 2} for name in ('in', 'out')],
+                    'clients': [producer('in', rate='4/s', keys={'uniform': [0, 999]}),
+                                {'copier': {'group': 'app', 'from': 'in', 'to': 'out'}}]}
+        text = report('broker', '--no-advice', cluster={'config': config}, **scenario)
+        self.assertRegex(text, r'> [\d.]+ s +> [\d.]+ s')
+        self.assertIn('no end   commits, reads', text)
+        self.assertNotIn('__transaction_state no wait', text)
+        self.assertNotIn('>', report('broker', '--no-advice', **scenario))
+
+    def test_two_racks_get_the_min_isr_that_one_of_them_can_meet(self):
+        stretched = {'name': 't', 'assignment': [[1, 2, 3, 4]], 'config': {'min.insync.replicas': 3}}
+        text = report('rack', topics=[stretched],
+                      cluster={'brokers': 4, 'racks': ['a', 'b'], 'controller racks': ['a', 'b', 'c']})
+        self.assertRegex(text, r'advice   min.insync.replicas=2\n +tested')
+
     def test_a_fix_for_transactions_is_tested_in_a_failure_that_outlasts_two_timeouts(self):
         log = {**TWO, 'name': '__transaction_state', 'partitions': 3,
                'assignment': [[1, 2], [2, 3], [3, 1]]}
