@@ -31,7 +31,8 @@ void add_import(CLI::App& scenario, ChosenVerb& chosen) {
   add_list("--describe", verb->described, "FILE",
            "Output of kafka-topics --describe or kafka-consumer-groups --describe, or "
            "reassignment JSON; - is stdin");
-  add_list("--server-properties", verb->servers, "FILE", "Configs of a broker or controller");
+  add_list("--server-properties", verb->servers, "FILE",
+           "Configs of servers, or Strimzi's resources");
   add_list("--client-properties", verb->clients, "FILE", "Configs of producers or consumers");
   add_list("--rack", verb->options.racks, "NAME=ID,...", "The brokers and controllers of a rack");
   add_list("--topic", verb->options.topics, "NAME", "Import only this topic, or with NAME* these");

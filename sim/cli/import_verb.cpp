@@ -73,7 +73,7 @@ ExitCode write_imported(const importer::Imported& imported, const std::string& o
 
 ExitCode import_scenario(ImportVerb verb) {
   const auto wrong = [](const std::string& text) { return bad_input(kImport, printable(text)); };
-  if (!verb.from_cluster && verb.described.empty())
+  if (!verb.from_cluster && verb.described.empty() && verb.servers.empty())
     return wrong("name a cluster with --bootstrap-server, or a file with --describe");
   const scenario::UnitValue observe = parse_unit(scenario::Unit::kDuration, verb.observe);
   if (!observe.ok || observe.value < 0 || observe.value > seconds(3600).ns)

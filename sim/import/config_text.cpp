@@ -85,9 +85,10 @@ LoggedConfigs::Dump dump_at(const TextLines& lines, std::size_t head, std::vecto
 
 // Files that head or tail has joined.
 std::vector<Entries> joined_files(std::string_view text) {
-  std::set<std::string> ids;
+  std::set<std::string> ids, roles;
   for (const live::PropertyLine& entry : live::parse_properties(text)) {
     if (entry.name == "broker.id" || entry.name == "node.id") ids.insert(entry.value);
+    if (entry.name == "process.roles") roles.insert(entry.value);
   }
   std::vector<std::string> parts(1);
   for (const std::string_view line : lines_with_empty_ones(text)) {
@@ -95,7 +96,7 @@ std::vector<Entries> joined_files(std::string_view text) {
     const std::size_t end =
         line.find("DYNAMIC_TOPIC_CONFIG") == kNowhere ? line.find(" sensitive=") : kNowhere;
     if (line.starts_with("==> ")) {
-      if (ids.size() > 1) parts.emplace_back();
+      if (ids.size() > 1 || roles.size() > 1) parts.emplace_back();
     } else if (end == kNowhere || !line.substr(0, end).ends_with("=null")) {
       parts.back().append(line.substr(0, end)) += '\n';
     }

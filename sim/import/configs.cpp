@@ -138,6 +138,25 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
   return out;
 }
 
+void override_configs(Properties& known, const Properties& given, Notes& notes) {
+  for (const auto& [name, value] : given) {
+    if (const auto at = known.find(name); at != known.end() && at->second != value)
+      notes.add(Notes::Kind::kAssumed, "of several values of a config, the last one holds", name);
+    known[name] = value;
+  }
+}
+
+void add_controller(const Properties& given, Facts& facts) {
+  Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
+  std::erase_if(usable, [&facts](const auto& config) {
+    if (is_of_controllers(config.first)) return false;
+    facts.notes.add(Notes::Kind::kLeftOut, "brokers' configs in a controller's file", config.first);
+    return true;
+  });
+  if (!facts.controller_config) facts.controller_config.emplace();
+  override_configs(*facts.controller_config, usable, facts.notes);
+}
+
 Properties compatible_configs(ConfigKind kind, const Properties& base, const Properties& more,
                               Notes& notes) {
   const auto valid = [&](Properties added) {

@@ -19,6 +19,11 @@ namespace logarium::importer {
 [[nodiscard]] Properties usable_configs(scenario::ConfigKind kind, const Properties& given,
                                         Notes& notes);
 
+// Notes the values that change.
+void override_configs(Properties& known, const Properties& given, Notes& notes);
+// The configs of a separate controller.
+void add_controller(const Properties& given, Facts& facts);
+
 // Those of `more` that are valid together with `base`; the others are noted. REQUIRES: `base` is
 // valid, and `more` is usable.
 [[nodiscard]] Properties compatible_configs(scenario::ConfigKind kind, const Properties& base,

@@ -51,6 +51,12 @@ std::vector<std::string> Notes::lines() const {
   return out;
 }
 
+void Facts::use_zookeeper(std::size_t servers) {
+  zookeeper = true;
+  zookeeper_addresses = std::max(zookeeper_addresses, servers);
+  elr = false;
+}
+
 void Facts::identify(const std::string& topic, const std::string& id) {
   constexpr std::size_t kIdLength = 22;
   if (id.size() != kIdLength) return;

@@ -27,6 +27,16 @@ struct BrokerFacts {
   Properties dynamic = {};           // overrides all others, and says nothing of other brokers
 };
 
+// Servers that a deployment configures alike.
+struct NodePool {
+  std::string name = {};  // empty: the brokers of a Kafka resource of Strimzi
+  bool broker = false, controller = false;
+  std::int32_t replicas = 0;
+  BrokerId first_id = 0;
+  std::set<BrokerId> ids = {};            // as far as they are known
+  std::optional<Properties> config = {};  // empty: it has the configs of all servers
+};
+
 struct TopicFacts {
   std::string id;  // empty: not known
   std::int32_t partitions = 0;
@@ -34,6 +44,7 @@ struct TopicFacts {
   std::int32_t replication_factor = 0;    // 0: no source has described the topic as a whole
   std::map<std::int32_t, Replicas> replicas;
   std::set<std::int32_t> reassigned;  // partitions
+  bool declared = false;              // by a deployment, where 0 stands for the brokers' default
   bool moving = false;                // a source shows replicas that a reassignment is adding
   Properties config;
   std::optional<std::int64_t> records_per_hour;
@@ -92,6 +103,7 @@ struct Facts {
   std::set<BrokerId> controllers_with_file;
   std::size_t controller_addresses = 0;  // in controller.quorum.bootstrap.servers
   bool combined = false;                 // a file has both roles
+  std::vector<NodePool> pools;
   bool zookeeper = false;
   std::size_t zookeeper_addresses = 0;                     // in zookeeper.connect; 0: not known
   std::optional<bool> elr;                                 // if a source states it
@@ -114,6 +126,7 @@ struct Facts {
   std::set<std::string> unread;  // what the cluster refused to tell: "configs of topics"
   Notes notes;
 
+  void use_zookeeper(std::size_t servers);
   // Forgets the described partitions if the topic had another id before.
   void identify(const std::string& topic, const std::string& id);
   // Notes it if the partition had other replicas before.

@@ -7,6 +7,7 @@
 
 #include "engine/config/value_text.hpp"
 #include "sim/import/clients.hpp"
+#include "sim/import/node_pools.hpp"
 #include "sim/import/properties.hpp"
 #include "sim/import/rates.hpp"
 #include "sim/import/servers.hpp"
@@ -87,6 +88,7 @@ std::string summary_of(const scenario::Model& model) {
 
 Result<Imported> imported(Facts facts, const ImportOptions& options) {
   constexpr std::size_t kClientsMax = 20'000, kFileBytesMax = std::size_t{16} << 20;
+  if (const Result<> applied = apply_node_pools(facts); !applied) return applied.error();
   apply_dynamic_configs(facts);
   assume_voters(facts);
   const auto is_planned = [](const auto& topic) { return !topic.second.reassigned.empty(); };

@@ -6,6 +6,7 @@
 #include <array>
 #include <map>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "engine/config/value_text.hpp"
@@ -16,7 +17,20 @@
 namespace logarium::importer {
 namespace {
 
+// What follows may be the file of another server.
+constexpr const char* kNextFile = "==> file <==\n";
+
 std::string_view parent_of(std::string_view path) { return path.substr(0, path.rfind('/')); }
+
+std::string_view key_of(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+
+bool is_server_config(const live::PropertyLine& leaf) {
+  return leaf.name.contains('.') && scenario::is_of_servers(key_of(leaf.name));
+}
+
+bool is_properties_file(const live::PropertyLine& leaf) {
+  return leaf.name.ends_with(".properties") && leaf.value.contains('\n');
+}
 
 // The path of the service or container that has this leaf; empty if it is in none.
 std::string_view container_at(std::string_view path) {
@@ -53,7 +67,7 @@ bool sets_server_config(std::string_view text) {
 // Indented properties below a heading are valid YAML, which joins their lines.
 bool has_folded_properties(const live::PropertyLine& leaf) {
   return !is_of_command(leaf.name) && !leaf.value.contains('\n') &&
-         std::ranges::count(leaf.value, '=') > 1 &&
+         std::ranges::count(leaf.value, '=') > (is_server_config(leaf) ? 0 : 1) &&
          std::ranges::any_of(split(leaf.value, " "), sets_server_config);
 }
 
@@ -85,7 +99,7 @@ std::string lines_of_text(std::string_view text, bool is_command) {
 // What one leaf sets. `names`: the member "name" of each map that has one.
 std::string lines_of_leaf(const live::PropertyLine& leaf,
                           const std::map<std::string_view, std::string_view>& names) {
-  const std::string_view path = leaf.name, key = path.substr(path.rfind('/') + 1);
+  const std::string_view path = leaf.name, key = key_of(path);
   const std::string value = path.contains("/environment/") ? from_host(leaf.value) : leaf.value;
   const std::size_t reference = path.find("/valueFrom/");
   const auto name = names.find(reference == kNowhere ? parent_of(path) : path.substr(0, reference));
@@ -101,7 +115,7 @@ std::string lines_of_leaf(const live::PropertyLine& leaf,
     return assignment(
         variable, variable == value ? std::string(kNoValue) : value.substr(variable.size() + 1));
   }
-  if (key.ends_with(".properties") && value.contains('\n')) return value + '\n';
+  if (is_properties_file(leaf)) return value + '\n';
   return lines_of_text(value, is_of_command(path) || to_index(key) || key.ends_with(".sh"));
 }
 
@@ -112,34 +126,51 @@ std::string_view variable_at_start(std::string_view text) {
                                                "abcdefghijklmnopqrstuvwxyz"));
 }
 
-std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes) {
-  if (!text.contains(kOfKafka) && !text.contains("--override") && !text.contains(".properties: |"))
-    return std::nullopt;
+std::optional<Entries> manifest_leaves(std::string_view text) {
   const Result<Entries> leaves = yaml_leaves(std::string(text));
   if (!leaves || leaves.value().empty() ||
       std::ranges::any_of(leaves.value(), has_folded_properties))
     return std::nullopt;
-  const bool has_services = std::ranges::any_of(leaves.value(), [](const live::PropertyLine& leaf) {
-    return leaf.name.contains("/services/");
-  });
+  const bool of_kafka = text.contains(kOfKafka) || text.contains("--override") ||
+                        text.contains(".properties: |") ||
+                        std::ranges::any_of(leaves.value(), is_server_config);
+  return of_kafka ? std::optional(leaves.value()) : std::nullopt;
+}
+
+std::string lines_of_manifest(const Entries& leaves, Notes& notes) {
+  const bool has_services = std::ranges::any_of(
+      leaves, [](const live::PropertyLine& leaf) { return leaf.name.contains("/services/"); });
   std::map<std::string_view, std::string_view> names;
-  for (const live::PropertyLine& leaf : leaves.value()) {
+  std::set<std::string_view> of_configs;  // maps
+  for (const live::PropertyLine& leaf : leaves) {
     if (leaf.name.ends_with("/name")) names[parent_of(leaf.name)] = leaf.value;
+    if (is_server_config(leaf) || leaf.name.starts_with("0/config/"))
+      of_configs.insert(parent_of(leaf.name));
   }
+  const auto lines_of = [&](const live::PropertyLine& leaf) {
+    const std::string_view key = key_of(leaf.name);
+    // Other names beside a server's configs get their notes.
+    if (of_configs.contains(parent_of(leaf.name)) && key.contains('.') &&
+        !leaf.value.contains('\n'))
+      return fmt::format("{}={}\n", key, leaf.value);
+    return (is_properties_file(leaf) ? kNextFile : "") + lines_of_leaf(leaf, names);
+  };
   std::string shared;
   bool after_option = false;
   std::map<std::string_view, std::pair<std::string, std::string>> containers;  // and commands
-  for (const live::PropertyLine& leaf : leaves.value()) {
+  for (const live::PropertyLine& leaf : leaves) {
     const std::string_view path = leaf.name, container = container_at(path);
     // Compose keeps anchors there.
     if (has_services && path.substr(variable_at_start(path).size()).starts_with("/x-")) continue;
     const bool overrides = std::exchange(after_option, leaf.value == "--override");
     if (path.contains("/env_file") || path.contains("/envFrom/")) {
       notes.add(Notes::Kind::kLeftOut, kOtherFiles);
-    } else if (is_file_of_others(path.substr(path.rfind('/') + 1))) {
+    } else if (path.contains("/topics/") && container.empty()) {
+      notes.add(Notes::Kind::kLeftOut, "a list of topics in a manifest");
+    } else if (is_file_of_others(key_of(path))) {
       notes.add(Notes::Kind::kLeftOut, "properties files of clients and tools in a manifest");
-    } else if (const std::string lines = overrides ? fmt::format("--override '{}'\n", leaf.value)
-                                                   : lines_of_leaf(leaf, names);
+    } else if (const std::string lines =
+                   overrides ? fmt::format("--override '{}'\n", leaf.value) : lines_of(leaf);
                !lines.empty()) {
       if (container.empty()) {
         shared += lines;
@@ -149,6 +180,7 @@ std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes
       }
     }
   }
+  if (std::ranges::count_if(leaves, is_properties_file) > 1) shared += kNextFile;
   for (const auto& [variables, commands] : std::views::values(containers))
     shared += fmt::format("{}\n{}{}", kNextContainer, variables, commands);
   return shared;

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/import/config_text.hpp"
 #include "sim/import/facts.hpp"
 
 namespace logarium::importer {
@@ -18,9 +19,12 @@ inline constexpr const char* kOtherFiles =
 // The name of a variable with which the text begins; may be empty.
 [[nodiscard]] std::string_view variable_at_start(std::string_view text);
 
+// Empty unless the text is YAML with configs or variables of Kafka, an `--override` or a properties
+// file.
+[[nodiscard]] std::optional<Entries> manifest_leaves(std::string_view text);
+
 // The configs and variables of its ConfigMaps, and then those of each container with its commands.
-// A variable is "A='b'", and a line kNextContainer stands before each container. Empty unless the
-// text is YAML with variables of Kafka, an `--override` or a properties file.
-[[nodiscard]] std::optional<std::string> lines_of_manifest(std::string_view text, Notes& notes);
+// A variable is "A='b'", and a line kNextContainer stands before each container.
+[[nodiscard]] std::string lines_of_manifest(const Entries& leaves, Notes& notes);
 
 }  // namespace logarium::importer

@@ -10,6 +10,7 @@
 #include "engine/live/properties_file.hpp"
 #include "sim/import/client_file.hpp"
 #include "sim/import/configs.hpp"
+#include "sim/import/deployment.hpp"
 #include "sim/import/kafka_configs.hpp"
 #include "sim/import/markup.hpp"
 #include "sim/import/variables.hpp"
@@ -24,14 +25,6 @@ using scenario::ConfigKind;
 std::string take_value(Properties& properties, const std::string& name) {
   auto entry = properties.extract(name);
   return entry ? std::move(entry.mapped()) : "";
-}
-
-void override_configs(Properties& known, const Properties& given, Notes& notes) {
-  for (const auto& [name, value] : given) {
-    if (const auto at = known.find(name); at != known.end() && at->second != value)
-      notes.add(Notes::Kind::kAssumed, "of several values of a config, the last one holds", name);
-    known[name] = value;
-  }
 }
 
 Properties properties_in(const Entries& entries, Notes& notes) {
@@ -53,17 +46,6 @@ void forget_broker(BrokerId id, Facts& facts) {
     }
   }
   if (facts.brokers.contains(id) && !facts.brokers.at(id).config) facts.brokers.erase(id);
-}
-
-void add_controller(const Properties& given, Facts& facts) {
-  Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
-  std::erase_if(usable, [&facts](const auto& config) {
-    if (is_of_controllers(config.first)) return false;
-    facts.notes.add(Notes::Kind::kLeftOut, "brokers' configs in a controller's file", config.first);
-    return true;
-  });
-  if (!facts.controller_config) facts.controller_config.emplace();
-  override_configs(*facts.controller_config, usable, facts.notes);
 }
 
 // "1@host:9093,2@host:9093"
@@ -161,6 +143,32 @@ Result<> add_server(Properties given, const std::string& file, Facts& facts) {
   return Ok{};
 }
 
+Result<> add_deployment(const Deployment& deployment, const std::string& file, Facts& facts) {
+  const auto configs_in = [&](const Entries& leaves) -> Result<Properties> {
+    const Result<std::string> text = configs_in_leaves(leaves, facts.notes);
+    if (!text) return Error{file + ": " + text.error().message};
+    return properties_in(live::parse_properties(text.value()), facts.notes);
+  };
+  const Result<Properties> of_all = configs_in(deployment.of_all);
+  if (!of_all) return of_all.error();
+  if (Result<> added = add_server(of_all.value(), file, facts); !added) return added;
+  const bool any_own =
+      std::ranges::any_of(deployment.pools, [](const auto& pool) { return !pool.second.empty(); });
+  for (auto [pool, leaves] : deployment.pools) {
+    const Result<Properties> own = configs_in(leaves);
+    if (!own) return own.error();
+    Properties given = own.value();
+    if (pool.replicas == 0 && !given.empty())
+      facts.notes.add(Notes::Kind::kLeftOut, "the configs of a pool without nodes", pool.name);
+    for (const auto& config : of_all.value()) {
+      if (!pool.broker && is_of_controllers(config.first)) given.insert(config);
+    }
+    if (any_own) pool.config = usable_configs(ConfigKind::kServer, given, facts.notes);
+    facts.pools.push_back(std::move(pool));
+  }
+  return Ok{};
+}
+
 Result<> add_listing(Listing listing, const std::string& file, Facts& facts) {
   // A listing has all dynamic configs of its entity, so one that it lacks was deleted.
   const auto replace = [&facts](Properties& known, ConfigKind kind, const Properties& given) {
@@ -244,9 +252,7 @@ void take_zookeeper(Properties& given, Facts& facts) {
   const std::string connect = take_value(given, "zookeeper.connect");
   const auto roles = given.find("process.roles");
   if (connect.empty() || (roles != given.end() && !roles->second.empty())) return;
-  facts.zookeeper = true;
-  facts.zookeeper_addresses = std::max(facts.zookeeper_addresses, count_addresses(connect));
-  facts.elr = false;
+  facts.use_zookeeper(count_addresses(connect));
 }
 
 Result<bool> read_kafka_configs(std::string& text, const std::string& file, Facts& facts) {
@@ -285,6 +291,9 @@ void apply_dynamic_configs(Facts& facts) {
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
   std::string plain = without_markup(text, file, facts.notes);
+  const Result<std::optional<Deployment>> deployment = read_deployment(plain, facts);
+  if (!deployment) return Error{file + ": " + deployment.error().message};
+  if (deployment.value()) return add_deployment(*deployment.value(), file, facts);
   const Result<bool> listed = read_kafka_configs(plain, file, facts);
   if (!listed) return listed.error();
   const Result<std::string> configs = with_variables_as_configs(plain, facts.notes);

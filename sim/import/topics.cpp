@@ -96,6 +96,10 @@ Result<std::size_t> select_topics(Facts& facts, const std::vector<std::string>& 
   std::int64_t partitions = 0;
   std::int32_t brokers = has_offsets ? 0 : number_of(config, "offsets.topic.replication.factor");
   for (auto& [name, topic] : facts.topics) {
+    if (topic.declared && topic.partitions == 0)
+      topic.partitions = std::max(1, number_of(config, "num.partitions"));
+    if (topic.declared && topic.replication_factor == 0)
+      topic.replication_factor = std::max(1, number_of(config, "default.replication.factor"));
     settle_factor(name, topic, factor, facts);
     partitions += topic.partitions;
     brokers = std::max(brokers, topic.replication_factor);

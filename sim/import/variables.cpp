@@ -163,11 +163,10 @@ Result<> add_variables(std::vector<Container> containers, std::string& out, Note
 // Appends the configs of one file. Variables override its other lines, and `--override` both.
 Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
   constexpr std::size_t kContainersMax = 1000;
-  const std::optional<std::string> of_yaml = lines_of_manifest(text, notes);
   std::vector<Container> containers(1);
   Properties shared, known;
   bool in_property = false;  // its value may be a secret with any text
-  for (const std::string_view whole : lines_with_empty_ones(of_yaml ? *of_yaml : text)) {
+  for (const std::string_view whole : lines_with_empty_ones(text)) {
     const std::string_view line = without_blanks(whole);
     const std::string_view name = without_blanks(line.substr(0, line.find('=')));
     if (in_property ||
@@ -214,8 +213,18 @@ Result<std::string> with_variables_as_configs(std::string_view text, Notes& note
   }
   std::string out;
   for (const std::string& file : files) {
-    if (const Result<> added = add_configs(file, out, notes); !added) return added.error();
+    const std::optional<Entries> leaves = manifest_leaves(file);
+    const Result<> added =
+        add_configs(leaves ? lines_of_manifest(*leaves, notes) : file, out, notes);
+    if (!added) return added.error();
   }
+  return out;
+}
+
+Result<std::string> configs_in_leaves(const Entries& leaves, Notes& notes) {
+  std::string out;
+  const Result<> added = add_configs(lines_of_manifest(leaves, notes), out, notes);
+  if (!added) return added.error();
   return out;
 }
 
