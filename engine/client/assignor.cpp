@@ -57,11 +57,20 @@ bool is_cooperative(AssignorKind kind) { return kind == AssignorKind::kCooperati
 
 bool are_alike(const PartitionCounts& before, const PartitionCounts& now,
                std::string_view leader_rack) {
-  return std::equal(before.begin(), before.end(), now.begin(), now.end(),
-                    [leader_rack](const auto& a, const auto& b) {
-                      if (a.first != b.first || a.second.count != b.second.count) return false;
-                      return leader_rack.empty() || a.second.racks == b.second.racks;
-                    });
+  // A rack that is missing may be that of an offline replica.
+  const auto same = [](const std::vector<std::string>& a, const std::vector<std::string>& b) {
+    const auto covers = [](const auto& one, const auto& other) {
+      return std::ranges::contains(one, "") || std::ranges::all_of(other, [&one](const auto& rack) {
+               return rack.empty() || std::ranges::contains(one, rack);
+             });
+    };
+    return covers(a, b) && covers(b, a);
+  };
+  return std::equal(
+      before.begin(), before.end(), now.begin(), now.end(), [&](const auto& a, const auto& b) {
+        if (a.first != b.first || a.second.count != b.second.count) return false;
+        return leader_rack.empty() || std::ranges::equal(a.second.racks, b.second.racks, same);
+      });
 }
 
 std::map<std::string, protocol::ConsumerProtocolAssignment> assign(

@@ -194,7 +194,8 @@ public class Workload implements Runnable {
   private void consume() {
     try (Consumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      if (work.containsKey("topics")) consumer.subscribe(list("topics"));
+      Map<TopicPartition, OffsetAndMetadata> owed = new HashMap<>();
+      if (work.containsKey("topics")) consumer.subscribe(list("topics"), forgetting(owed));
       else assign(consumer);
       boolean busy = false;
       while (!stopping) {
@@ -204,9 +205,14 @@ public class Workload implements Runnable {
           System.out.println((busy ? "busy " : "idle ") + work.get("name"));
         }
         if (!busy) continue;
-        if (number("commits.before") != 0) commit(consumer);
+        for (TopicPartition partition : records.partitions()) {
+          var own = records.records(partition);
+          var last = own.get(own.size() - 1);
+          owed.put(partition, new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), ""));
+        }
+        if (number("commits.before") != 0) commit(consumer, owed);
         sleepUntil(System.nanoTime() + number("per.poll") + records.count() * number("per.record"));
-        if (number("commits.after") != 0) commit(consumer);
+        if (number("commits.after") != 0) commit(consumer, owed);
       }
     }
   }
@@ -223,10 +229,23 @@ public class Workload implements Runnable {
     else consumer.seekToBeginning(partitions);
   }
 
-  // As the simulated application does, it goes on after a failure and commits after the next poll.
-  private static void commit(Consumer<byte[], byte[]> consumer) {
+  private static ConsumerRebalanceListener forgetting(Map<TopicPartition, ?> owed) {
+    return new ConsumerRebalanceListener() {
+      public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+
+      public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        owed.keySet().removeAll(partitions);
+      }
+    };
+  }
+
+  // As the simulated application does, it commits only partitions that it has read from, and
+  // after a failure again after the next poll.
+  private static void commit(
+      Consumer<byte[], byte[]> consumer, Map<TopicPartition, OffsetAndMetadata> owed) {
     try {
-      consumer.commitSync();
+      consumer.commitSync(owed);
+      owed.clear();
     } catch (CommitFailedException | RetriableException
         | org.apache.kafka.common.errors.RebalanceInProgressException expected) {
       System.err.println("commit failed: " + expected);

@@ -91,5 +91,14 @@ TEST_CASE("a leader that names its rack has the group rebalance when replicas ch
   }
 }
 
+TEST_CASE("a replica that goes offline or returns changes no rack") {
+  const auto with = [](std::vector<std::string> racks) {
+    return PartitionCounts{{"t", TopicPartitions(1, {std::move(racks)})}};
+  };
+  CHECK(are_alike(with({"x", "y"}), with({"", "y"}), "x"));
+  CHECK(are_alike(with({"", "y"}), with({"x", "y"}), "x"));
+  CHECK_FALSE(are_alike(with({"x", "y"}), with({"", "z"}), "x"));
+}
+
 }  // namespace
 }  // namespace logarium::client
