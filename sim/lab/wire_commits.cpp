@@ -218,6 +218,16 @@ std::vector<history::Period> WireCommits::times_expelled(const Committer& who) c
   return all;
 }
 
+// The wire shows no attempt to connect to a former coordinator that has no power.
+void WireCommits::follow_coordinator(Committing& state, NodeIndex broker, const Message& request) {
+  if (protocol::is<protocol::TxnOffsetCommitRequest>(request)) return;
+  const std::optional<NodeIndex> former = std::exchange(state.coordinator, broker);
+  const history::Period silent{state.attempt_ended, run_.world().now()};
+  if (state.open && former && former != broker && is_silent(run_.world(), *former) &&
+      silent.from > Instant{0} && silent.length() > history::kStall)
+    state.doubts.push_back(silent);
+}
+
 void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
                             const Message& request) {
   if (protocol::is<protocol::ProduceRequest>(request)) {
@@ -246,6 +256,8 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
     if (const auto late = timestamps_.late_start(client)) state.late_starts.push_back(*late);
   }
   if (who->kind == Committer::Kind::kTransactions) {
+    if (!stayed) state.coordinator.reset();
+    follow_coordinator(state, broker, request);
     state.open = true;
     if (!protocol::is<protocol::AddPartitionsToTxnRequest>(request)) state.ends_announcement(now);
     for (const std::string& group : protocol::touched_by(request).groups)

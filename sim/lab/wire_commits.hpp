@@ -14,11 +14,16 @@
 #include "sim/lab/crash_loops.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_timestamps.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::lab {
 
 // REQUIRES: it answers OffsetCommit or a request of a transaction other than Produce.
 [[nodiscard]] protocol::ErrorCode commit_error(const Message& response);
+
+[[nodiscard]] inline bool is_silent(const world::World& world, NodeIndex broker) {
+  return world.paused(broker) || world.state(broker) == world::ProcessState::kOff;
+}
 
 class WireCommits {
  public:
@@ -75,6 +80,7 @@ class WireCommits {
     // AddOffsetsToTxn has succeeded, and no offsets have followed.
     std::optional<Instant> announced;
     std::vector<history::Period> withheld;  // earlier such times
+    std::optional<NodeIndex> coordinator;   // of its last request
     bool unreachable = false;               // its coordinator, at the last look
     Instant began{0};                       // its present transaction, at the earliest
     bool failing = false;  // a transaction has failed, and none has committed since
@@ -104,6 +110,7 @@ class WireCommits {
   void hear_topics(const Message& request, std::set<std::string>& topics) const;
   // Those of its commits, those that its groups read, and those that its client has asked for.
   [[nodiscard]] std::set<std::string> topics_of(const history::Committer& who) const;
+  void follow_coordinator(Committing& state, NodeIndex broker, const Message& request);
   void offsets_accepted(Committing& state);
   // Committing::expelled, and the present such time.
   [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;

@@ -343,6 +343,19 @@ client::Blocker WireFeed::connecting(PartitionRef ref) const {
   return {.kind = BlockerKind::kConnection, .node = run_.world().node_id(*leader)};
 }
 
+// Without new metadata it still tries the former leader, where the wire shows no connect.
+std::optional<client::Blocker> WireFeed::former_leader(const Peer& peer, PartitionRef ref) const {
+  const checkers::PartitionState* partition = run_.suite().state().find(ref);
+  if (!peer.unheard || partition == nullptr) return std::nullopt;
+  for (const NodeIndex broker : peer.timed_out) {
+    const NodeId id = run_.world().node_id(broker);
+    if (broker != leader_of(ref) && is_silent(run_.world(), broker) &&
+        std::ranges::contains(partition->replicas, id))
+      return client::Blocker{.kind = BlockerKind::kConnection, .node = id, .connects_again = true};
+  }
+  return std::nullopt;
+}
+
 client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) const {
   const Peer& peer = peers_.at(client);
   const auto writing = peer.writing.find(ref);
@@ -361,18 +374,12 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
         if (oldest) blocker.ahead.push_back(partition);
       }
     }
-    if (waits_here) return blocker;
+    if (!waits_here) continue;
+    // The last error does not explain why this attempt takes long.
+    if (run_.world().now() - line.asked.front().due > history::kStall) blocker.error = {};
+    return blocker;
   }
-  // Without new metadata it still tries the former leader, where the wire shows no connect.
-  const checkers::PartitionState* partition = run_.suite().state().find(ref);
-  for (const NodeIndex broker : peer.timed_out) {
-    const world::World& world = run_.world();
-    if (peer.unheard && partition != nullptr && broker != leader_of(ref) &&
-        (world.paused(broker) || world.state(broker) == world::ProcessState::kOff) &&
-        std::ranges::count(partition->replicas, world.node_id(broker)) > 0)
-      return {
-          .kind = BlockerKind::kConnection, .node = world.node_id(broker), .connects_again = true};
-  }
+  if (const auto former = former_leader(peer, ref)) return *former;
   if (cannot_connect(client, ref)) return connecting(ref);
   // Until it has a connection to the leader, any request to a paused broker may hold it up.
   const bool linked =
@@ -400,6 +407,7 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
     return {
         .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
   }
+  if (const auto former = former_leader(peers_.at(client), ref)) return *former;
   if (cannot_connect(client, ref)) return connecting(ref);
   constexpr auto kCoordinator = client::Blocker::Role::kGroupCoordinator;
   if (reads_.was_unstable(client, ref))

@@ -128,6 +128,8 @@ class WireFeed final : public run::RealClients {
   void add_doubt(PartitionRef ref, const Writing& writing, Instant until);
   void look_for_gap(const Attempt& attempt, const Writing& writing);
   [[nodiscard]] std::vector<history::Period> counted(const Work& loop) const;
+  [[nodiscard]] std::optional<client::Blocker> former_leader(const Peer& peer,
+                                                             PartitionRef ref) const;
   [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
   void end_attempts(Ledger::Entry entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;

@@ -134,8 +134,10 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
     return *refusal;
   const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
   // The commit queues behind the member's JoinGroup.
-  const bool fails = commits_first(member, request.blocker) && cause.why == Why::kRefused &&
-                     !history::is_of_rebalance(cause.error);
+  const bool of_topic = cause.error == ErrorCode::kUnknownTopicOrPartition ||
+                        cause.error == ErrorCode::kUnknownTopicId;
+  const bool fails = (of_topic || commits_first(member, request.blocker)) &&
+                     cause.why == Why::kRefused && !history::is_of_rebalance(cause.error);
   const bool joins =
       is_vague(cause) && !fails && state != nullptr && note::rebalances(state->state);
   if (joins) return {Why::kRebalance};

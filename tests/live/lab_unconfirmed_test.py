@@ -1,13 +1,15 @@
 """Records and offsets that are stored although their client got no acknowledgement."""
 
 import sys
+import time
 
 import labs
 import wire
 from lab_handover_test import NO_MEMBER, expect
 from lab_history_test import greet
 from labs import CLOSED, HIDE_ONE_REPLY, TIMED_OUT, Lab, has, records, same, with_each
-from wire_transactions import WireProducer
+from serving import eventually
+from wire_transactions import RETRIABLE, WireProducer
 
 PRODUCER_FENCED = 90
 
@@ -88,6 +90,34 @@ def test_fenced_transaction_does_not_undo_a_commit_beyond_the_end(fenced):
             bank.end(commit=True)
         verdict = lab.judge(expect={'at most': {'skipped': 0}})
         has(verdict, verdict='inconclusive' if fenced else 'pass')
+
+
+@with_each(True, False)
+def test_a_pause_before_a_commit_is_in_doubt_if_the_former_coordinator_is_silent(silent):
+    with Lab('--brokers', 4, '--topic', 'orders', '--set',
+             'transaction.state.log.num.partitions=1') as lab:
+        bank = lab.client('bank')
+
+        def ask(broker, api, **values):
+            def final():
+                told = bank.ask(broker, api, 1, TransactionalId='bank', **values)
+                return not wire.errors_in(told) & RETRIABLE and told
+            return eventually(final, f'an answer to {api}')
+
+        former = ask(1, 'FindCoordinator', Key='bank', KeyType=1)['NodeId']
+        told = ask(former, 'InitProducerId', TransactionTimeoutMs=600_000)
+        ids = {name: told[name] for name in ('ProducerId', 'ProducerEpoch')}
+        ask(former, 'AddPartitionsToTxn', **{f'V3AndBelow{name}': value for name, value in {
+            **ids, 'TransactionalId': 'bank',
+            'Topics': [{'Name': 'orders', 'Partitions': [0]}]}.items()})
+        lab.fault({'stop': f'broker({former})'})
+        lab.wait({'process ended': f'broker({former})'})
+        if silent:
+            lab.fault({'power loss': f'broker({former})'})
+        time.sleep(4)
+        ask(lab.leader('__transaction_state'), 'EndTxn', Committed=False, **ids)
+        verdict = lab.judge(expect={'at most': {'seconds without commits': 3}})
+        has(verdict, verdict='inconclusive' if silent else 'pass')
 
 
 @with_each((10, True), (10, False), (5, True), (5, False))
