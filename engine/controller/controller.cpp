@@ -315,7 +315,7 @@ void Controller::on_timer(rpc::Port& port, Cookie cookie) {
 
 // One broker per pass, so that the effect of fencing it shows before the next (KAFKA-15441).
 void Controller::fence_one_stale_broker(rpc::Port& port) {
-  const std::optional<NodeId> broker = active_->sessions.stale(port.step.now());
+  const std::optional<NodeId> broker = active_->sessions.stale(port.step.now(), port.step.random());
   if (broker) fence_silent_broker(port, *broker);
   arm_session_timer(port);
 }

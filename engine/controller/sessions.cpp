@@ -1,5 +1,6 @@
 #include "engine/controller/sessions.hpp"
 
+#include <iterator>
 #include <limits>
 
 #include "engine/base/state_visitor.hpp"
@@ -74,9 +75,12 @@ bool Sessions::fenced_and_heard_lately(NodeId broker, Instant now) const {
          session.could_go_at.value_or(session.last_contact) + timeout_ > now;
 }
 
-std::optional<NodeId> Sessions::stale(Instant now) const {
+std::optional<NodeId> Sessions::stale(Instant now, Random& random) const {
   if (next_expiry() > now) return std::nullopt;
-  return by_contact_.begin()->second;
+  const auto first = by_contact_.begin();
+  std::uint64_t tied = 0;
+  for (auto at = first; at != by_contact_.end() && at->first == first->first; ++at) ++tied;
+  return std::next(first, tied > 1 ? static_cast<std::ptrdiff_t>(random.below(tied)) : 0)->second;
 }
 
 Instant Sessions::next_expiry() const {

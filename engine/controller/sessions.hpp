@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/random.hpp"
 #include "engine/base/time.hpp"
 
 namespace logarium {
@@ -44,8 +45,10 @@ class Sessions {
   // Fenced, but its last heartbeat is younger than the timeout: it is starting, or it has shut down
   // gracefully. Kafka counts that as a valid session, too (KAFKA-19047).
   [[nodiscard]] bool fenced_and_heard_lately(NodeId broker, Instant now) const;
-  // The unfenced broker that was silent longest, when its session is over.
-  [[nodiscard]] std::optional<NodeId> stale(Instant now) const;
+  // The unfenced broker that was silent longest, when its session is over. Sessions that a new
+  // controller has granted end together. Kafka takes those in the order of a hash table, which
+  // decides who stays in the ELR.
+  [[nodiscard]] std::optional<NodeId> stale(Instant now, Random& random) const;
   // When the next session ends; kNever when there is none.
   [[nodiscard]] Instant next_expiry() const;
   // When this broker's session ends; empty when it is fenced or unknown.

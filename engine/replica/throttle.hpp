@@ -47,7 +47,7 @@ class Throttle {
     return limit_ && rate_.throttle_ms(now, *limit_) > 0;
   }
   // Whether one more second's worth of bytes would exceed it. A rate that a throttle holds down
-  // falls below the limit for a part of each second, since its window grows in steps.
+  // falls below the limit before each fetch.
   [[nodiscard]] bool used_up(Instant now) const {
     return limit_ && rate_.throttle_ms(now, *limit_, limit_->thousandths() / 1000) > 0;
   }
@@ -55,7 +55,7 @@ class Throttle {
 
  private:
   std::optional<rpc::PerSecond> limit_;
-  rpc::SampledRate rate_;
+  rpc::SampledRate rate_{rpc::SampledRate::Window::kElapsed};
 };
 
 struct Throttles {

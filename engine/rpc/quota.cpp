@@ -48,7 +48,9 @@ std::int32_t SampledRate::throttle_ms(Instant now, PerSecond quota, std::int64_t
   const std::int64_t elapsed_ms = (now - oldest).whole_ms();
   const std::int64_t whole_samples = elapsed_ms / kQuotaSample.whole_ms();
   const std::int64_t missing = std::max<std::int64_t>(0, kQuotaSamples - 1 - whole_samples);
-  const std::int64_t window_ms = elapsed_ms + missing * kQuotaSample.whole_ms();
+  const std::int64_t window_ms = window_ == Window::kPadded
+                                     ? elapsed_ms + missing * kQuotaSample.whole_ms()
+                                     : std::max(elapsed_ms, kQuotaSample.whole_ms());
   return as_throttle_ms(std::min(sum, kAmountMax) * kMillion / quota.thousandths() - window_ms);
 }
 

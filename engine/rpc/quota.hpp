@@ -30,10 +30,15 @@ class PerSecond {
   std::int64_t thousandths_;
 };
 
-// A rate R over the last samples. The window W is the time since the oldest sample began, and at
-// least 10 s. Who is above the quota Q waits (R - Q) / Q * W.
+// A rate R over the last samples. The window W is the time since the oldest sample began, padded to
+// 10 s for quotas and at least 1 s for replication throttles. Who is above the quota Q waits (R -
+// Q) / Q * W.
 class SampledRate {
  public:
+  enum class Window : std::uint8_t { kPadded, kElapsed };  // Kafka: Rate and SimpleRate
+  SampledRate() = default;
+  explicit SampledRate(Window window) : window_(window) {}
+
   void add(Instant now, std::int64_t amount);
   // How long to wait if `more` were added now; 0 within the quota.
   [[nodiscard]] std::int32_t throttle_ms(Instant now, PerSecond quota, std::int64_t more = 0) const;
@@ -51,6 +56,7 @@ class SampledRate {
     void describe(StateVisitor& v) const;
   };
   std::vector<Sample> samples_;  // the oldest first
+  Window window_ = Window::kPadded;
 };
 
 // A bucket that holds 11 s of its rate, and may be overdrawn (KIP-599). It begins full.

@@ -526,6 +526,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       if (!stalls && !lags) continue;
       const Cause cause = blame.of_read(reader, ref);
       if (stalls) add({Kind::kReader, reader, ref}, cause, now);
+      // Of a real client's slowness the wire shows only the stalls.
+      if (stalls && real != nullptr) add({Kind::kBacklog, reader, ref}, cause, now);
       if (!lags) continue;
       const Instant next = next_look_;
       add({Kind::kBacklog, reader, ref}, blame.of_backlog(reader, ref, cause), now);

@@ -23,6 +23,16 @@ TEST_CASE("who is over a rate waits until the rate over the window is the quota"
   CHECK(rate.idle(at_ms(11'400)));
 }
 
+TEST_CASE("a rate over the elapsed time allows a burst of one second") {
+  SampledRate rate(SampledRate::Window::kElapsed);
+  const PerSecond quota(1'000'000);
+  rate.add(Instant{0}, 1000);
+  CHECK(rate.throttle_ms(Instant{0}, quota) == 0);
+  rate.add(Instant{0}, 2000);
+  CHECK(rate.throttle_ms(Instant{0}, quota) == 2000);
+  CHECK(rate.throttle_ms(Instant{0} + milliseconds(2500), quota) == 500);
+}
+
 TEST_CASE("a sender that waits as it is told gets its quota in the long run") {
   const PerSecond quota(1'000'000);
   SampledRate rate;
