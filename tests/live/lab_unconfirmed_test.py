@@ -110,12 +110,13 @@ def test_a_pause_before_a_commit_is_in_doubt_if_the_former_coordinator_is_silent
         ask(former, 'AddPartitionsToTxn', **{f'V3AndBelow{name}': value for name, value in {
             **ids, 'TransactionalId': 'bank',
             'Topics': [{'Name': 'orders', 'Partitions': [0]}]}.items()})
-        lab.fault({'stop': f'broker({former})'})
-        lab.wait({'process ended': f'broker({former})'})
+        lab.fault({'label': 'stop', 'stop': f'broker({former})'})
+        lab.wait({'broker fenced': 'any'}, after='stop')
         if silent:
             lab.fault({'power loss': f'broker({former})'})
         time.sleep(4)
-        ask(lab.leader('__transaction_state'), 'EndTxn', Committed=False, **ids)
+        found = ask(former % 4 + 1, 'FindCoordinator', Key='bank', KeyType=1)
+        ask(found['NodeId'], 'EndTxn', Committed=False, **ids)
         verdict = lab.judge(expect={'at most': {'seconds without commits': 3}})
         has(verdict, verdict='inconclusive' if silent else 'pass')
 

@@ -177,6 +177,15 @@ class Overlaps(Case):
         self.assertIn('starts when its shutdown is over', ends(during(4, 12, pause='controllers'))[0])
         self.assertNotIn('shutdown', ends()[0])
 
+    def test_sessions_that_end_together_are_fenced_in_any_order(self):
+        """As on Apache Kafka 4.4.0, the ELR may be left with the broker that returns last."""
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
+        faults = [during(1, 3, crash='controllers'), during(1, 30, crash='broker(1)'),
+                  during(1, 16, crash=['broker(2)', 'broker(3)'])]
+        waits = [run(topics=topics, clients=[producer()], faults=faults, seed=seed)['counts']
+                 ['seconds without writes'] for seed in range(1, 13)]
+        self.assertEqual({wait > 25 for wait in waits}, {False, True}, waits)
+
     def test_a_heal_ends_only_the_faults_of_its_nodes(self):
         def healed(node, fault):
             return self.outage(during(5, 35, **fault), {'at': '20s', 'heal': node})
