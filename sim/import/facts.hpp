@@ -93,6 +93,8 @@ inline constexpr const char* kUnresolved =
 inline constexpr const char* kQuotas =
     "client quotas, which a \"set quota\" fault at 0s adds, also for a drill";
 inline constexpr const char* kReassigned = "reassignments in progress have completed";
+inline constexpr const char* kOverRacks =
+    "replicas that no source lists are spread over the racks, as Kafka does only with broker.rack";
 inline constexpr const char* kRecovered = "offline or under-replicated partitions have recovered";
 
 struct Facts {

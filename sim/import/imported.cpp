@@ -114,6 +114,10 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
     model.story += fmt::format(" The import could not read {}.", what);
   if (facts.notes.has(kRecovered))
     model.story += " Some partitions were offline or under-replicated; here they have recovered.";
+  if (facts.notes.has(kOverRacks))
+    model.story +=
+        " Its replicas are spread over the racks; import kafka-topics --describe to see if they "
+        "really are.";
   if (facts.notes.has(kQuotas)) model.story += " The import left its client quotas out.";
   if (facts.librdkafka)
     model.story += " For clients on librdkafka, request.timeout.ms stands for socket.timeout.ms.";

@@ -29,7 +29,8 @@ bool is_server_config(const live::PropertyLine& leaf) {
 }
 
 bool is_properties_file(const live::PropertyLine& leaf) {
-  return leaf.name.ends_with(".properties") && leaf.value.contains('\n');
+  return (leaf.name.ends_with(".properties") || leaf.name.ends_with("/server.config")) &&
+         leaf.value.contains('\n');
 }
 
 // The path of the service or container that has this leaf; empty if it is in none.
@@ -115,7 +116,8 @@ std::string lines_of_leaf(const live::PropertyLine& leaf,
     return assignment(
         variable, variable == value ? std::string(kNoValue) : value.substr(variable.size() + 1));
   }
-  if (is_properties_file(leaf)) return value + '\n';
+  const bool is_listed = to_index(key) && !is_of_command(path) && sets_server_config(value);
+  if (is_listed || is_properties_file(leaf)) return value + '\n';
   return lines_of_text(value, is_of_command(path) || to_index(key) || key.ends_with(".sh"));
 }
 
@@ -132,6 +134,7 @@ std::optional<Entries> manifest_leaves(std::string_view text) {
       std::ranges::any_of(leaves.value(), has_folded_properties))
     return std::nullopt;
   const bool of_kafka = text.contains(kOfKafka) || text.contains("--override") ||
+                        std::ranges::any_of(leaves.value(), is_properties_file) ||
                         text.contains(".properties: |") ||
                         std::ranges::any_of(leaves.value(), is_server_config);
   return of_kafka ? std::optional(leaves.value()) : std::nullopt;

@@ -58,7 +58,12 @@ void add_pool(const NodePool& pool, Facts& facts) {
   }
   if (pool.config && pool.broker)
     facts.in_broker_files.insert_range(std::views::keys(*pool.config));
-  if (pool.config && !pool.broker) add_controller(*pool.config, facts);
+  if (!pool.config || pool.broker) return;
+  Properties config = *pool.config;
+  for (const auto& shared : facts.server_config) {
+    if (is_of_controllers(shared.first)) config.insert(shared);
+  }
+  add_controller(config, facts);
 }
 
 }  // namespace
@@ -66,7 +71,9 @@ void add_pool(const NodePool& pool, Facts& facts) {
 Result<> apply_node_pools(Facts& facts) {
   // Strimzi ignores the replicas of a Kafka resource that has pools.
   const bool named = !std::ranges::all_of(facts.pools, &std::string::empty, &NodePool::name);
-  std::erase_if(facts.pools, [named](const NodePool& pool) {
+  std::erase_if(facts.pools, [&](const NodePool& pool) {
+    if (pool.replicas == 0 && pool.config && !pool.config->empty())
+      facts.notes.add(Notes::Kind::kLeftOut, "the configs of a pool without nodes", pool.name);
     return (named && pool.name.empty()) || (pool.replicas == 0 && pool.ids.empty());
   });
   if (facts.pools.empty()) return Ok{};

@@ -151,19 +151,22 @@ Result<> add_deployment(const Deployment& deployment, const std::string& file, F
   };
   const Result<Properties> of_all = configs_in(deployment.of_all);
   if (!of_all) return of_all.error();
-  if (Result<> added = add_server(of_all.value(), file, facts); !added) return added;
-  const bool any_own =
-      std::ranges::any_of(deployment.pools, [](const auto& pool) { return !pool.second.empty(); });
+  Properties shared = of_all.value();
+  for (const char* name : {"node.id", "broker.id"}) {
+    if (shared.erase(name) > 0)
+      facts.notes.add(Notes::Kind::kLeftOut, "an id among the configs of all servers", name);
+  }
+  if (Result<> added = add_server(shared, file, facts); !added) return added;
   for (auto [pool, leaves] : deployment.pools) {
     const Result<Properties> own = configs_in(leaves);
     if (!own) return own.error();
-    Properties given = own.value();
-    if (pool.replicas == 0 && !given.empty())
-      facts.notes.add(Notes::Kind::kLeftOut, "the configs of a pool without nodes", pool.name);
-    for (const auto& config : of_all.value()) {
-      if (!pool.broker && is_of_controllers(config.first)) given.insert(config);
-    }
-    if (any_own) pool.config = usable_configs(ConfigKind::kServer, given, facts.notes);
+    if (pool.config)
+      override_configs(*pool.config, usable_configs(ConfigKind::kServer, own.value(), facts.notes),
+                       facts.notes);
+    if (std::erase_if(facts.pools,
+                      [&name = pool.name](const NodePool& one) { return one.name == name; }) > 0 &&
+        !pool.config)
+      facts.notes.add(Notes::Kind::kAssumed, "the last declaration holds of", pool.name);
     facts.pools.push_back(std::move(pool));
   }
   return Ok{};

@@ -45,6 +45,9 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
   Notes& notes = facts.notes;
   if (topic.replicas.empty()) {
     notes.add(Notes::Kind::kAssumed, "the simulated controller places the replicas of", name);
+    if (!std::ranges::all_of(facts.brokers,
+                             [](const auto& one) { return one.second.rack.empty(); }))
+      notes.add(Notes::Kind::kAssumed, kOverRacks);
     if (topic.replication_factor > 0) return;
     topic.replication_factor = otherwise;
     notes.add(Notes::Kind::kAssumed,

@@ -1,6 +1,7 @@
 // YAML as properties, as Spring Boot flattens it, or as the paths of its leaves.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -41,6 +42,22 @@ class YamlFlattener {
       if (number) std::erase(text, '_');
       entries.push_back({name, std::move(text)});
     }
+  }
+
+  // Resources that were joined without "---" are one map, in which their keys come again.
+  void add_document(const YAML::Node& document) {
+    const auto is_kind = [](const auto& member) { return member.first.Scalar() == "kind"; };
+    if (document.IsMap() && std::count_if(document.begin(), document.end(), is_kind) > 1) {
+      std::set<std::string> keys;
+      for (const auto& member : document) {
+        const std::string& key = member.first.Scalar();
+        if (!keys.insert(key).second) ++documents_, keys = {key};
+        add(fmt::format("{}/{}", documents_, key), member.second, 1);
+      }
+    } else {
+      add(std::to_string(documents_), document, 0);
+    }
+    ++documents_;
   }
 
   Entries entries;
@@ -98,6 +115,7 @@ class YamlFlattener {
   }
 
   bool as_paths_;
+  int documents_ = 0;
   std::size_t spent_ = 0;
 };
 
@@ -132,11 +150,9 @@ Result<Entries> flattened(std::string text, int first_line, bool as_paths) {
     if (const auto line = line_of_stray_token(text))
       return Error{fmt::format("{}: invalid YAML: unexpected character", first_line + *line)};
     YamlFlattener flattener(as_paths);
-    int number = 0;
     for (const YAML::Node& document : YAML::LoadAll(text)) {
       if (!as_paths) flattener.add("", document, 0);
-      if (as_paths && (document.IsMap() || document.IsSequence()))
-        flattener.add(std::to_string(number++), document, 0);
+      if (as_paths && (document.IsMap() || document.IsSequence())) flattener.add_document(document);
     }
     if (const auto& problem = flattener.problem)
       return Error{

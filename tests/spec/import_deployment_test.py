@@ -68,7 +68,10 @@ class Strimzi(Case):
         parts = [KAFKA, pool('both', 'controller, broker'), TOPIC]
         items = ''.join('-' + textwrap.indent(one, '  ')[1:] for one in parts)
         wanted = self.imported(ORDERS.format(0, 1, 2), servers=[documents(*parts)])
-        for files in parts, parts[::-1], [f'kind: List\nitems:\n{items}']:
+        blocks = ''.join(f'Then:\n```yaml\n{one}```\n' for one in parts)
+        for files in (parts, parts[::-1], [f'kind: List\nitems:\n{items}'], [''.join(parts)],
+                      [blocks], ['$ cat *.yaml\n' + documents(*parts)],
+                      [pool('both', 'broker', 9), *parts]):
             self.assertEqual(self.imported(ORDERS.format(0, 1, 2), servers=files), wanted)
 
     def test_pools_give_the_nodes(self):
@@ -110,8 +113,22 @@ class Strimzi(Case):
         self.assertEqual(topic['assignment'], [[0, 1, 2]])
         self.assertIn('not as declared, in: orders', self.notes)
 
+    def test_placement_over_racks_is_named_as_an_assumption(self):
+        def story(topic):
+            return self.imported(ORDERS.format(0, 1, 2), '--rack', 'a=0,1', '--rack', 'b=2',
+                                 servers=[topic])['story']
+        self.assertIn('spread over the racks', story(TOPIC))
+        self.assertNotIn('racks', story(TOPIC.replace('pay_in', 'orders')))
+
+    def test_a_snippet_and_confluents_resource_are_read_alike(self):
+        confluent = ('kind: Kafka\nspec:\n  replicas: 5\n  configOverrides:\n    server: '
+                     '[min.insync.replicas=2, offsets.topic.replication.factor=1, node.id=7]\n')
+        for text in KAFKA[KAFKA.index('spec:'):], confluent:
+            self.assertEqual(self.cluster(text), self.cluster(KAFKA))
+
     def test_what_is_ambiguous_is_refused(self):
         for message, text in (('several resources', documents(KAFKA, KAFKA)),
+                              ('for the topic pay_in', documents(TOPIC, TOPIC)),
                               ('replicas is not a number', pool('a', 'broker', 'three')),
                               ('neither the role', pool('a', 'brokers')),
                               ('at most', pool('a', 'broker', 2000000000)),
@@ -138,12 +155,27 @@ provisioning:
 """
 
     def test_each_section_has_its_servers(self):
-        for text in self.VALUES, 'kafka:\n' + textwrap.indent(self.VALUES, '  '):
+        flux = 'kind: HelmRelease\nspec:\n  values:\n' + textwrap.indent(self.VALUES, '    ')
+        for text in self.VALUES, 'kafka:\n' + textwrap.indent(self.VALUES, '  '), flux:
             scenario = self.imported(ORDERS.format(100, 101, 102), servers=[text])
             cluster = scenario['cluster']
             self.assertEqual(cluster['config'], {**SHARED, 'broker.session.timeout.ms': 18000})
             self.assertEqual(cluster['controller ids'], [0, 1, 2])
             self.assertEqual(scenario['topics'][0]['replication.factor'], 1)
+
+    def test_later_values_override_earlier_ones(self):
+        files = self.VALUES, 'broker: {replicaCount: 4}\n', 'controller: {resources: {cpu: 1}}\n'
+        for texts in files, [documents(*files)]:
+            cluster = self.cluster(*texts, ids=(100, 101, 102))
+            self.assertEqual((cluster['brokers'], cluster['controller ids']), (4, [0, 1, 2]))
+            self.assertEqual(cluster['config'], {**SHARED, 'broker.session.timeout.ms': 18000})
+
+    def test_an_older_chart_has_one_section(self):
+        old = 'replicaCount: 5\noffsetsTopicReplicationFactor: 1\n'
+        cluster = self.cluster(old + 'zookeeper: {enabled: true}\n')
+        self.assertEqual((cluster['brokers'], cluster['zookeepers'], cluster['config']),
+                         (5, 1, {'offsets.topic.replication.factor': 1}))
+        self.assertEqual(self.cluster(old + 'kraft: {enabled: true}\n')['roles'], 'combined')
 
     def test_the_configs_of_no_node_get_a_note(self):
         self.assertNotIn('config', self.cluster('broker: {extraConfig: "min.insync.replicas=2"}'))
@@ -164,6 +196,12 @@ class OtherYaml(Case):
         text = 'config: {min.insync.replicas: 2}\ntopics: [{config: {min.insync.replicas: 1}}]\n'
         self.assertEqual(self.cluster(text)['config'], {'min.insync.replicas': 2})
         self.assertIn('a list of topics', self.notes)
+
+    def test_each_node_may_have_its_config_map(self):
+        files = [f'node.id={node}\nbroker.rack=z{node}\n' for node in range(3)]
+        maps = ['kind: ConfigMap\ndata:\n  server.config: |\n' + textwrap.indent(one, '    ')
+                for one in files]
+        self.assertEqual(self.cluster(documents(*maps)), self.cluster(*files))
 
     def test_a_config_map_may_have_the_files_of_both_roles(self):
         files = {'broker': 'process.roles=broker\noffsets.topic.replication.factor=1\n',
