@@ -46,10 +46,10 @@ class Throttle {
   [[nodiscard]] bool exceeded(Instant now) const {
     return limit_ && rate_.throttle_ms(now, *limit_) > 0;
   }
-  // Whether one more second's worth of bytes would exceed it. A rate that a throttle holds down
-  // falls below the limit before each fetch.
+  // Whether the rate is within a tenth of it. One that a throttle holds down falls below the limit
+  // before each fetch.
   [[nodiscard]] bool used_up(Instant now) const {
-    return limit_ && rate_.throttle_ms(now, *limit_, limit_->thousandths() / 1000) > 0;
+    return limit_ && rate_.throttle_ms(now, rpc::PerSecond(limit_->thousandths() / 10 * 9)) > 0;
   }
   void describe(StateVisitor& v) const { rate_.describe(v); }
 

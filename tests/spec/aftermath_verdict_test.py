@@ -186,9 +186,9 @@ class Followers(Case):
                                {'at': '5s',
                                 'reassign': {'partition': 't-0', 'replicas': replicas}}])
         for seed in '1', '3':
-            cause = self.wait(moved(2, [1, 2], seed), 'without_writes', 38, 52,
+            cause = self.wait(moved(2, [1, 2], seed), 'without_writes', 48, 56,
                               'replication throttle', 'min.insync.replicas')
-            self.assertGreater(cause['lasted_s'], 37)
+            self.assertGreater(cause['lasted_s'], 47)
         # Two followers stay below their own limits, so only the leader throttles.
         self.assertEqual(moved(1, [1, 2, 3], '1')['faults_without_effect'], [])
 

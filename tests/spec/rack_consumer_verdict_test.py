@@ -21,10 +21,12 @@ def with_fault(fault, offsets, servers=None, **member_config):
 class Racks(Case):
     def test_a_new_leader_epoch_delivers_nothing_twice(self):
         """Nor does it with the Java client on Apache Kafka 4.4."""
-        for fault in {'reassign': {'partition': 't-0', 'replicas': [1, 3]}}, {'crash': 'broker(1)'}:
-            counts = with_fault(fault, [3, 2, 1], **{'auto.commit.interval.ms': 60000})['counts']
+        move = {'reassign': {'partition': 't-0', 'replicas': [1, 3]}}
+        for fault, age in (move, 300000), (move, 5000), ({'crash': 'broker(1)'}, 5000):
+            config = {'auto.commit.interval.ms': 60000, 'metadata.max.age.ms': age}
+            counts = with_fault(fault, [3, 2, 1], **config)['counts']
             self.assertEqual(counts['delivered twice'], 0, fault)
-            self.assertEqual(counts['rebalances'] > 1, 'crash' in fault)
+            self.assertEqual(counts['rebalances'] > 1, (fault, age) == (move, 5000))
 
     def test_the_request_timeout_is_named_if_the_lost_follower_was_the_coordinator_too(self):
         result = with_fault({'for': '60s', 'power loss': 'rack(b)'}, [2, 1, 3], SELECTOR)

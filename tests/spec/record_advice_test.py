@@ -291,7 +291,7 @@ class Waits(Case):
     def test_a_leftover_throttle_is_tried_and_named_as_the_cause_of_no_convergence(self):
         topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}
         faults = [{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}},
-                  {'at': '5s', 'stop': 'broker(3)', 'for': '30s'},
+                  {'at': '5s', 'stop': 'broker(3)', 'for': '10s'},
                   {'at': '60s', 'stop': 'broker(2)', 'for': '20s'}]
         result = run('--explain', topics=[topic], duration='110s', faults=faults,
                      clients=[producer(rate='40/s', **{'value size': '10KB'})])

@@ -252,12 +252,13 @@ class Weights(unittest.TestCase):
         self.assertTrue(0 < result['counts']['records truncated'] < 20, result['counts'])
 
     def test_a_replication_throttle_does_not_weigh_headers(self):
-        result = run('--sample', '100', duration='50s', clients=[load(5000, '30B')],
-                     topics=[{'name': 't', 'replication.factor': 2}],
-                     faults=[{'at': '1s', 'throttle replication': {'topic': 't',
-                                                                   'limit': '300KB/s'}},
-                             {'at': '2s', 'for': '10s', 'stop': 'follower(t-0)'}])
-        self.assertEqual(result['counts']['seconds without writes'], 0)
+        exact, sampled = (
+            run(*options, duration='50s', clients=[load(5000, '30B')],
+                topics=[{'name': 't', 'replication.factor': 2}],
+                faults=[{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '300KB/s'}},
+                        {'at': '2s', 'for': '10s', 'stop': 'follower(t-0)'}])
+            ['counts']['seconds without writes'] for options in ((), ('--sample', '100')))
+        self.assertAlmostEqual(sampled, exact, delta=1)
 
 
 if __name__ == '__main__':
