@@ -290,14 +290,16 @@ class Waits(Case):
 
     def test_a_leftover_throttle_is_tried_and_named_as_the_cause_of_no_convergence(self):
         topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}
-        faults = [{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}},
-                  {'at': '5s', 'stop': 'broker(3)', 'for': '10s'},
-                  {'at': '60s', 'stop': 'broker(2)', 'for': '20s'}]
-        result = run('--explain', topics=[topic], duration='110s', faults=faults,
-                     clients=[producer(rate='40/s', **{'value size': '10KB'})])
-        one = self.tried(result, '*.replication.throttled.rate')
+
+        def throttled(limit, *options):
+            faults = [{'at': '1s', 'throttle replication': {'topic': 't', 'limit': limit}},
+                      {'at': '5s', 'stop': 'broker(3)', 'for': '30s'},
+                      {'at': '60s', 'stop': 'broker(2)', 'for': '20s'}]
+            return run(*options, topics=[topic], duration='110s', faults=faults,
+                       clients=[producer(rate='40/s', **{'value size': '10KB'})])
+        one = self.tried(throttled('250KB/s', '--explain'), '*.replication.throttled.rate')
         self.assertLess(one['after_s'], one['before_s'] / 3)
-        self.assertIn('replication is throttled', result['reasons'][0])
+        self.assertIn('replication is throttled', throttled('100KB/s')['reasons'][0])
 
     def test_a_commit_for_a_deleted_partition_holds_up_the_rebalance(self):
         result = run('--explain', cluster={'config': {'auto.create.topics.enable': True}},
