@@ -53,9 +53,10 @@ void declare_topic(const std::string& name, std::int32_t partitions, std::int32_
     return given > 0 && given != known;
   };
   if (topic.replication_factor == 0 || topic.declared) {
-    if (std::exchange(topic.declared, true))
+    if (topic.declared)
       facts.notes.add(Notes::Kind::kAssumed, "the last declaration holds of", name);
-    topic.partitions = std::max(topic.partitions, partitions);
+    topic.partitions = std::max(topic.declared ? 0 : topic.partitions, partitions);
+    topic.declared = true;
     topic.replication_factor = factor;
   } else if (differs(partitions, topic.partitions) || differs(factor, topic.replication_factor)) {
     facts.notes.add(Notes::Kind::kAssumed,
