@@ -51,9 +51,9 @@ class Drill(Case):
         self.assertNotIn('>', report('broker', '--no-advice', **scenario))
 
     def test_two_racks_get_the_min_isr_that_one_of_them_can_meet(self):
-        stretched = {'name': 't', 'assignment': [[1, 2, 3, 4]], 'config': {'min.insync.replicas': 3}}
-        text = report('rack', topics=[stretched],
-                      cluster={'brokers': 4, 'racks': ['a', 'b'], 'controller racks': ['a', 'b', 'c']})
+        wide = {'name': 't', 'assignment': [[1, 2, 3, 4]], 'config': {'min.insync.replicas': 3}}
+        cluster = {'brokers': 4, 'racks': ['a', 'b'], 'controller racks': ['a', 'b', 'c']}
+        text = report('rack', topics=[wide], cluster=cluster)
         self.assertRegex(text, r'advice   min.insync.replicas=2\n +tested')
 
     def test_a_fix_for_transactions_is_tested_in_a_failure_that_outlasts_two_timeouts(self):

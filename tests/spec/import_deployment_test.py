@@ -98,7 +98,8 @@ class Strimzi(Case):
         bare = 'kind: KafkaTopic\nmetadata: {name: bare}\n'
         other = TOPIC.replace('prod', 'test').replace('pay_in', 'elsewhere')
         (self.folder / 'all.yaml').write_text(documents(KAFKA, TOPIC, bare, other))
-        self.logarium('scenario', 'import', '--server-properties', 'all.yaml', '--out', 'imported.json')
+        self.logarium('scenario', 'import', '--server-properties', 'all.yaml',
+                      '--out', 'imported.json')
         text = (self.folder / 'imported.json').read_text()
         topics = json.loads(text[text.index('\n{'):])['topics']
         self.assertEqual(
@@ -207,7 +208,8 @@ class OtherYaml(Case):
         files = {'broker': 'process.roles=broker\noffsets.topic.replication.factor=1\n',
                  'controller': 'process.roles=controller\nbroker.session.timeout.ms=18000\n'}
         text = 'kind: ConfigMap\ndata:\n' + ''.join(
-            f'  {name}.properties: |\n{textwrap.indent(one, "    ")}' for name, one in files.items())
+            f'  {name}.properties: |\n{textwrap.indent(one, "    ")}'
+            for name, one in files.items())
         self.assertEqual(self.cluster(text), self.cluster(*files.values()))
 
 

@@ -174,7 +174,8 @@ class Overlaps(Case):
         def ends(*more):
             result = run(faults=[during(5, 8, stop='broker(1)'), *more])
             return [one['what'] for one in result['timeline'] if 'end of stop' in one['what']]
-        self.assertIn('starts when its shutdown is over', ends(during(4, 12, pause='controllers'))[0])
+        slow = during(4, 12, pause='controllers')
+        self.assertIn('starts when its shutdown is over', ends(slow)[0])
         self.assertNotIn('shutdown', ends()[0])
 
     def test_sessions_that_end_together_are_fenced_in_any_order(self):

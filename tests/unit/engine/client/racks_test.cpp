@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/client/assignor.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
 #include "engine/protocol/messages/heartbeat.hpp"
