@@ -221,6 +221,7 @@ std::vector<history::Period> WireCommits::times_expelled(const Committer& who) c
 // The wire shows no attempt to connect to a former coordinator that has no power.
 void WireCommits::follow_coordinator(Committing& state, NodeIndex broker, const Message& request) {
   if (protocol::is<protocol::TxnOffsetCommitRequest>(request)) return;
+  if (protocol::is<protocol::InitProducerIdRequest>(request)) state.coordinator.reset();
   const std::optional<NodeIndex> former = std::exchange(state.coordinator, broker);
   const history::Period silent{state.attempt_ended, run_.world().now()};
   if (state.open && former && former != broker && is_silent(run_.world(), *former) &&
@@ -256,7 +257,6 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
     if (const auto late = timestamps_.late_start(client)) state.late_starts.push_back(*late);
   }
   if (who->kind == Committer::Kind::kTransactions) {
-    if (!stayed) state.coordinator.reset();
     follow_coordinator(state, broker, request);
     state.open = true;
     if (!protocol::is<protocol::AddPartitionsToTxnRequest>(request)) state.ends_announcement(now);

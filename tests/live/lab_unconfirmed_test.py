@@ -114,6 +114,7 @@ def test_a_pause_before_a_commit_is_in_doubt_if_the_former_coordinator_is_silent
         lab.wait({'broker fenced': 'any'}, after='stop')
         if silent:
             lab.fault({'power loss': f'broker({former})'})
+        bank.close()
         time.sleep(4)
         found = ask(former % 4 + 1, 'FindCoordinator', Key='bank', KeyType=1)
         ask(found['NodeId'], 'EndTxn', Committed=False, **ids)
