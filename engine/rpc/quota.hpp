@@ -31,8 +31,8 @@ class PerSecond {
 };
 
 // A rate R over the last samples. The window W is the time since the oldest sample began, padded to
-// 10 s for quotas and at least 1 s for replication throttles. Who is above the quota Q waits (R -
-// Q) / Q * W.
+// 10 s for quotas and at least 1 s for replication throttles.
+// Who is above the quota Q waits (R - Q) / Q * W.
 class SampledRate {
  public:
   enum class Window : std::uint8_t { kPadded, kElapsed };  // Kafka: Rate and SimpleRate
