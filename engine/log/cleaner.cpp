@@ -237,11 +237,12 @@ void Cleaner::copy_marker(const View& view, const protocol::Batch& batch) {
   if (!horizon && batch.record_count == 1 && protocol::marker_of(batch)) {
     return put(identity, protocol::retain_records(batch, {true}, horizon_of(identity)));
   }
-  if ((horizon && pass_.now_ms < *horizon) || is_last_of_producer(view.producers, batch)) {
-    return put(identity, batch);
-  }
-  // It is not emptied where it ends a segment: a replica that lags could not tell what it said.
-  dropped_ = batch;
+  if (horizon && pass_.now_ms < *horizon) return put(identity, batch);
+  // As in Kafka, the empty batch keeps the producer's epoch, but ends no transaction of a replica.
+  dropped_ = protocol::emptied(batch);
+  const bool needed = is_last_of_producer(view.producers, batch);
+  if (needed) put(identity, *std::exchange(dropped_, std::nullopt));
+  if (needed && batch.record_count == 0) return;
   copy_.lost_markers = true;
 }
 

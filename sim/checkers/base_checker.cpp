@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "sim/checkers/coordinator_log.hpp"
@@ -17,6 +18,9 @@ std::vector<Cause> recent_causes(const PartitionState& partition) {
   for (std::size_t i = count - std::min(count, kMost); i < count; ++i) {
     causes.push_back(partition.losses[i].cause);
   }
+  for (const MissedMarker& one :
+       partition.missed_markers | std::views::reverse | std::views::take(2))
+    causes.insert(std::ranges::upper_bound(causes, one.cause.event, {}, &Cause::event), one.cause);
   return causes;
 }
 

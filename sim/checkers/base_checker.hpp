@@ -12,7 +12,7 @@
 
 namespace logarium::checkers {
 
-// The last causes that touched a partition, oldest first, at most eight.
+// The last causes that touched a partition, oldest first: at most eight, and two missed markers.
 [[nodiscard]] std::vector<Cause> recent_causes(const PartitionState& partition);
 // What a violation may come from: its causes, and the partition when it is about which records that
 // holds.

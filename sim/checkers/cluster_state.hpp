@@ -101,6 +101,7 @@ struct ReplicaState {
   Instant written;                // when the last batch was appended
   bool has_led = false;           // since its disk was last empty
   std::uint64_t joined_isr = 0;   // event at which the committed ISR last took it in
+  std::map<ProducerId, Offset> open_transactions;  // by their first offsets
   // As leader.
   ReplicaSet isr, maximal_isr;
   Instant isr_changed;  // when `isr` or `maximal_isr` was last told
@@ -213,6 +214,13 @@ struct Misread {
   [[nodiscard]] std::string what() const;
 };
 
+// The replica's transaction stays open, or ends with the producer's next marker.
+struct MissedMarker {
+  NodeId replica;
+  Offset first, marker;  // of the transaction
+  Cause cause;
+};
+
 // What a topic's configuration promises, as far as checkers judge by it.
 struct TopicPromise {
   std::int64_t min_insync_replicas = 1;
@@ -272,7 +280,8 @@ struct PartitionState : cluster::Partition {
   std::vector<LossEvent> losses;
   Protection protection;
   std::optional<Misread> misread;  // until it ends, what the logs hold is not judged
-  std::vector<Reader> readers;     // in the order in which they showed up
+  std::vector<MissedMarker> missed_markers;
+  std::vector<Reader> readers;  // in the order in which they showed up
   // Each log start that removed more than any replica had before, with its event.
   std::map<Offset, std::uint64_t> removals;
   std::map<Offset, std::uint64_t> compactions;  // the same for compacted_below
@@ -292,6 +301,8 @@ struct PartitionState : cluster::Partition {
     }
     return nullptr;
   }
+  // Of the transaction from `first` on; null unless the replica has missed its marker.
+  [[nodiscard]] const MissedMarker* missed_marker(NodeId id, Offset first) const;
   // Prefetches what the replication of a new batch will read.
   void prefetch_logs() const;
   // The replica that took office last, also after its deletion. Null when there is none.
@@ -498,6 +509,7 @@ class ClusterState {
   // After apply(), with the same note.
   void follow_transactions(const world::World& world, const At& at, const Note& note) {
     transactions_.hear(*this, world, at, note);
+    if (transactions_.active()) follow_markers(at, note);
   }
   [[nodiscard]] const ProducerExpiry& producer_expiry() const { return producer_expiry_; }
   // After apply(), with the same note.
@@ -525,6 +537,7 @@ class ClusterState {
   ReplicaState& replica(const At& at, PartitionRef ref) { return replica(at, partition(ref)); }
   ReplicaState& replica(const At& at, PartitionState& partition);
   void commit(PartitionState& partition, const ReplicaState& leader, Offset high_watermark);
+  void follow_markers(const At& at, const Note& note);
   void share_chunk(PartitionState& partition) const;
   void take_office(const At& at, PartitionState& partition, const ReplicaState& leader);
   void cut_ghost(const At& at, PartitionState& partition, const ReplicaState& leader);

@@ -135,7 +135,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       }
       return std::string("nothing else");
     };
-    differ(one, moment, findings, text(stored, known), text(known, stored));
+    differ(state, one, moment, findings, text(stored, known), text(known, stored));
   }
 
   static std::vector<std::pair<std::int32_t, std::int32_t>> timeouts_in(const group::Group& group) {
@@ -169,7 +169,8 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       if (excused(state, id, one, moment, findings)) continue;
       if ((!stored || found->second.generation() <= 0) && removed(state, one, moment, findings))
         continue;
-      differ(one, moment, findings, stored ? text(found->second) : "no group " + id, text(group));
+      differ(state, one, moment, findings, stored ? text(found->second) : "no group " + id,
+             text(group));
       return;
     }
     check_consumers(state, one, successor, moment, findings);
@@ -177,7 +178,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       if (one.shard.groups().contains(id)) continue;
       // Offsets without the records of their KIP-848 group load as a classic group.
       if (one.shard.consumers().contains(id) && removed(state, one, moment, findings)) continue;
-      differ(one, moment, findings, "group " + id, "no such group");
+      differ(state, one, moment, findings, "group " + id, "no such group");
       return;
     }
   }
@@ -199,20 +200,21 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
         const group::ConsumerGroup* same = find(other, id);
         if (same != nullptr && same->same_as(group)) continue;
         if (one.shard.consumers().contains(id) && removed(state, one, moment, findings)) continue;
-        differ(one, moment, findings, text(id, find(successor, id)), text(id, find(one.shard, id)));
+        differ(state, one, moment, findings, text(id, find(successor, id)),
+               text(id, find(one.shard, id)));
         return false;
       }
       return true;
     };
     if (compare(one.shard, successor)) compare(successor, one.shard);
   }
-  void differ(const Coordinated& one, const Moment& moment, Findings& findings, std::string stored,
-              std::string known) const {
+  void differ(const ClusterState& state, const Coordinated& one, const Moment& moment,
+              Findings& findings, std::string stored, std::string known) const {
     if (known == stored) known += ", with other ids, times, subscriptions or assignments";
     report(findings, moment_of(moment, one.node),
            {fmt::format("the state of the coordinator of {} differs from its log",
                         name_of(one.replica.ref())),
-            std::move(stored), std::move(known)});
+            std::move(stored), std::move(known), causes_in(*state.find(one.replica.ref()))});
   }
 
   std::map<std::pair<PartitionRef, LeaderEpoch>, NodeIndex> coordinators_;

@@ -217,17 +217,18 @@ class Compaction final : public CheckerOf<Compaction> {
   void check_ages(const ClusterState& state, const world::World& world, const log::Log& log,
                   const note::SegmentCompacted& one, const CleanedSegments& cleaned,
                   const ClusterState::At& at, Findings& findings) {
+    const PartitionState& partition = *state.find(one.partition);
     const std::int64_t now_ms = state.producer_expiry().latest_shown(at).unix_ms();
     for (const auto& [offset, horizon] : cleaned.removed_markers) {
       if (horizon && *horizon <= now_ms) continue;
-      return tell(one, at, findings, "markers that stay for delete.retention.ms",
+      return tell(partition, at, findings, one, "markers that stay for delete.retention.ms",
                   fmt::format("the marker at offset {} was removed before that", offset.value()));
     }
     for (const auto& [offset, record] : cleaned.before) {
       const auto kept = record.delete_horizon ? cleaned.after.find(offset) : cleaned.after.end();
       if (kept == cleaned.after.end() || kept->second.delete_horizon == record.delete_horizon)
         continue;
-      return tell(one, at, findings, "tombstones that keep their delete horizon",
+      return tell(partition, at, findings, one, "tombstones that keep their delete horizon",
                   fmt::format("another one for the tombstone at offset {}", offset.value()));
     }
     const server::ServerNode& server = *server_at(world, at.node);
@@ -245,7 +246,8 @@ class Compaction final : public CheckerOf<Compaction> {
     lag_ms = std::min(lag_ms, least_former(&TopicConfig::min_compaction_lag_ms, server, topic->name,
                                            at.node, Instant{0}));
     if (removed_within(lag_ms) == cleaned.before.end()) return;
-    tell(one, at, findings, fmt::format("records that stay for min.compaction.lag.ms = {}", lag_ms),
+    tell(partition, at, findings, one,
+         fmt::format("records that stay for min.compaction.lag.ms = {}", lag_ms),
          fmt::format("the record at offset {} was removed before that",
                      removed_within(lag_ms)->first.value()));
   }
@@ -361,7 +363,7 @@ class Compaction final : public CheckerOf<Compaction> {
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || !is_same_record(old->second, record)) {
-        tell(one, at, findings, "only records that were there before",
+        tell(partition, at, findings, one, "only records that were there before",
              fmt::format("a different record at offset {}", offset.value()));
         return;
       }
@@ -373,7 +375,7 @@ class Compaction final : public CheckerOf<Compaction> {
     for (const auto& [offset, record] : before) {
       if (!cleaned.removed_newest(offset, record)) continue;
       if (record.value) {
-        tell(one, at, findings, "the newest record of each key",
+        tell(partition, at, findings, one, "the newest record of each key",
              fmt::format("the record at offset {} is gone, and its key has no newer one",
                          offset.value()));
         return;
@@ -395,7 +397,7 @@ class Compaction final : public CheckerOf<Compaction> {
         findings.excuse(kCompaction, Excuse::kPausedProcess, {at.event, one.partition, offset});
         continue;
       }
-      tell(one, at, findings,
+      tell(partition, at, findings, one,
            fmt::format("tombstones that stay for delete.retention.ms = {}", kept_ms),
            fmt::format("the tombstone at offset {} was removed {} after the first compaction that "
                        "covered it",
@@ -408,12 +410,12 @@ class Compaction final : public CheckerOf<Compaction> {
     return node.disturbances > 0 ||
            (node.disturbed_until && (now - *node.disturbed_until).whole_ms() / 2 <= retention_ms);
   }
-  void tell(const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings,
-            std::string expected, std::string seen) const {
+  void tell(const PartitionState& partition, const ClusterState::At& at, Findings& findings,
+            const note::SegmentCompacted& one, std::string expected, std::string seen) const {
     report(findings, at,
            {fmt::format("compaction of {} from {} to {} changed the contents of the log",
                         name_of(one.partition), one.base.value(), one.next.value()),
-            std::move(expected), std::move(seen)});
+            std::move(expected), std::move(seen), causes_in(partition)});
   }
 
   // What the log says of each key; tombstones are as good as nothing.

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 
+#include "engine/base/printable.hpp"
 #include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
@@ -27,11 +29,7 @@ const scenario::ConfigMap& own_config(const scenario::Model& model, const std::s
 
 std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
                            const std::string& name) {
-  const scenario::ConfigMap& brokers = resolved.cluster.config;
-  const std::int64_t inherited =
-      scenario::config_number(brokers, scenario::find_topic_config(name)->server_name,
-                              scenario::config_number(brokers, scenario::ConfigKind::kTopic, name));
-  return scenario::config_number(own_config(resolved, topic), name, inherited);
+  return scenario::topic_number(resolved.cluster.config, own_config(resolved, topic), name);
 }
 
 // The config's name in this fault; empty if the fault neither sets nor deletes it.
@@ -48,6 +46,27 @@ bool brokers_value_changes(const scenario::Model& model, const std::string& name
     const auto* change = fault.action.as<scenario::faults::ChangeBrokerConfig>();
     return change != nullptr && !name_in(*change, name).empty();
   });
+}
+
+// Targets follow the cluster's state, so the two runs may differ in more than the setting. Empty if
+// each fault has hit the same nodes.
+std::string other_faults(const Outcome& before, const Outcome& after) {
+  std::map<std::size_t, std::string> all;  // by place in the scenario
+  for (const auto& [origin, fault] : before.applied_faults) {
+    const auto other = after.applied_faults.find(origin);
+    if (other == after.applied_faults.end()) {
+      all[origin] = fault.name + " is not applied then";
+    } else if (!std::ranges::equal(fault.firings, other->second.firings, {},
+                                   &AppliedFault::Firing::nodes, &AppliedFault::Firing::nodes)) {
+      all[origin] = fault.name + " has other targets then";
+    }
+  }
+  for (const auto& [origin, fault] : after.applied_faults) {
+    if (!before.applied_faults.contains(origin)) all[origin] = fault.name + " is applied only then";
+  }
+  if (all.empty()) return {};
+  return fmt::format("the faults differ: {}{}", printable(all.begin()->second),
+                     all.size() > 1 ? fmt::format("; {} more", all.size() - 1) : "");
 }
 
 }  // namespace
@@ -153,8 +172,11 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
       compare(std::string(count.name), count.has(scenario::Count::kVaries) ? 10 : 0);
   }
   for (const char* name : {"seconds without acks", "seconds without reads",
-                           "seconds without commits", "seconds without offset commits"})
-    compare(name, 5);
+                           "seconds without commits", "seconds without offset commits"}) {
+    if (name != measured) compare(name, 5);
+  }
+  if (std::string faults = other_faults(before, after); !faults.empty())
+    out.side_effects.push_back(std::move(faults));
 }
 
 }  // namespace logarium::run

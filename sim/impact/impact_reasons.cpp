@@ -61,6 +61,7 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (why == Why::kStaleConnect) return reason.lasted * 2 >= milliseconds(advice.value);
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
                          reason.cause.why == Why::kLatePolls || is_short_timeout(why) ||
+                         why == Why::kMissedMarker ||
                          advice.setting == "transaction.max.timeout.ms";
   // Something else has made the transaction too long.
   if (why == Why::kTransactionTimeout && reason.lasted * 5 < wait &&

@@ -143,13 +143,9 @@ class RecordAdviser {
   void add_missed_deletions() {
     const std::int64_t missed = run_.suite().findings().missed_deletions();
     if (missed == 0) return;
-    const scenario::Model& model = run_.plan().model;
     const std::string name = "delete.retention.ms";
-    const std::int64_t shared = scenario::config_number(
-        model.cluster.config, "log.cleaner.delete.retention.ms",
-        scenario::config_number(model.cluster.config, scenario::ConfigKind::kTopic, name));
-    for (const scenario::Topic& topic : model.topics) {
-      const std::int64_t value = scenario::config_number(topic.config, name, shared);
+    for (const scenario::Topic& topic : run_.plan().model.topics) {
+      const std::int64_t value = value_in(topic, name);
       if (topic.implied || milliseconds(value) >= outcome_.simulated) continue;
       advise("missed deletions", name,
              {"topic:" + topic.name + ':', name, text(value), text(beyond_run(value, 1))});
@@ -158,6 +154,20 @@ class RecordAdviser {
         fmt::format("missed deletions: {}; consumers keep the values of keys whose tombstones "
                     "compaction removed before they were read (delete.retention.ms)",
                     missed * outcome_.sample));
+  }
+
+  // Whether the disks would have filled without the files that retention had deleted already.
+  void add_deleted_files() {
+    const auto& full = run_.retention().full_disk;
+    if (!full || full->deleted_share < full->kNotableShare ||
+        outcome_.impact.unacknowledged.empty())
+      return;
+    const std::string name = "file.delete.delay.ms";
+    for (const scenario::Topic& topic : run_.plan().model.topics) {
+      const std::int64_t value = value_in(topic, name);
+      if (!topic.implied && value > 0)
+        advise("seconds without acks", name, {"topic:" + topic.name + ':', name, text(value), "0"});
+    }
   }
 
   // A batch that is out of sequence stays so, however long its producer tries.
@@ -273,6 +283,11 @@ class RecordAdviser {
 
   static std::string text(std::int64_t value) { return std::to_string(value); }
 
+  // A topic config at the start of the run.
+  [[nodiscard]] std::int64_t value_in(const scenario::Topic& topic, const std::string& name) const {
+    return scenario::topic_number(run_.plan().model.cluster.config, topic.config, name);
+  }
+
   // Ten times the value, and no less than twice the run, in whole minutes.
   [[nodiscard]] std::int64_t beyond_run(std::int64_t value, std::int64_t unit_ms) const {
     constexpr std::int64_t kMinuteMs = 60'000;
@@ -323,6 +338,7 @@ void add_record_advice(Outcome& outcome, const Run& run, const Evidence& evidenc
   adviser.add_removals(evidence);
   adviser.add_resets();
   adviser.add_missed_deletions();
+  adviser.add_deleted_files();
   adviser.add_timeouts();
   adviser.add_long_transactions();
 }

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -173,14 +174,13 @@ void add_follower_window(Outcome& outcome, const Run& run) {
 }
 
 void add_full_disk(Outcome& outcome, const Run& run) {
-  constexpr std::int64_t kNotablePercent = 10;
   const auto& full = run.retention().full_disk;
   if (!full) return;
   std::vector<std::string> parts;
-  if (full->deleted_share >= kNotablePercent)
+  if (full->deleted_share >= full->kNotableShare)
     parts.push_back(fmt::format("{} % were deleted files that wait for file.delete.delay.ms",
                                 full->deleted_share));
-  if (full->topic_share >= kNotablePercent)
+  if (full->topic_share >= full->kNotableShare)
     parts.push_back(fmt::format(
         "{} % belonged to topic {}{}", full->topic_share, full->topic,
         full->future
@@ -215,6 +215,38 @@ void add_early_deletions(Outcome& outcome, const Run& run, const Evidence& evide
                     "with old timestamps",
                     topic));
   }
+}
+
+std::string some_of(const std::set<std::string>& names) {
+  constexpr std::size_t kNamed = 3;
+  return fmt::format(
+      "{}{}", fmt::join(names | std::views::take(kNamed), ", "),
+      names.size() > kNamed ? fmt::format(" and {} more", names.size() - kNamed) : "");
+}
+
+// A replica that was away for longer than delete.retention.ms.
+void add_missed_by_replicas(Outcome& outcome, const Run& run) {
+  std::set<std::string> markers, tombstones;
+  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
+    for (const checkers::MissedMarker& one : partition.missed_markers)
+      markers.insert(fmt::format("{} in {}", checkers::name_of(one.replica),
+                                 partition_name(outcome, partition.ref)));
+  }
+  for (const checkers::ExcuseUse& use : outcome.excuses) {
+    if (use.excuse == checkers::Excuse::kCompacted && use.property == checkers::kCompaction.id)
+      tombstones.insert(partition_name(outcome, *use.first.partition));
+  }
+  if (!markers.empty())
+    outcome.remarks.push_back(
+        fmt::format("missed transaction markers: {}; compaction had removed them after "
+                    "delete.retention.ms, so the transactions stay open there, or end like the "
+                    "producer's next one",
+                    some_of(markers)));
+  if (!tombstones.empty())
+    outcome.remarks.push_back(
+        fmt::format("the replicas of {} differ: one keeps deleted keys, because compaction had "
+                    "removed their tombstones after delete.retention.ms",
+                    some_of(tombstones)));
 }
 
 void add_expired_producers(Outcome& outcome) {
@@ -406,6 +438,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_full_disk(outcome, run);
   add_early_deletions(outcome, run, evidence);
   add_record_advice(outcome, run, evidence);
+  add_missed_by_replicas(outcome, run);
   add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {

@@ -224,7 +224,7 @@ void WireCommits::follow_coordinator(Committing& state, NodeIndex broker, const 
   if (protocol::is<protocol::InitProducerIdRequest>(request)) state.coordinator.reset();
   const std::optional<NodeIndex> former = std::exchange(state.coordinator, broker);
   const history::Period silent{state.attempt_ended, run_.world().now()};
-  if (state.open && former && former != broker && is_silent(run_.world(), *former) &&
+  if (state.open && former && former != broker && run_.world().silent(*former) &&
       silent.from > Instant{0} && silent.length() > history::kStall)
     state.doubts.push_back(silent);
 }

@@ -21,10 +21,6 @@ namespace logarium::lab {
 // REQUIRES: it answers OffsetCommit or a request of a transaction other than Produce.
 [[nodiscard]] protocol::ErrorCode commit_error(const Message& response);
 
-[[nodiscard]] inline bool is_silent(const world::World& world, NodeIndex broker) {
-  return world.paused(broker) || world.state(broker) == world::ProcessState::kOff;
-}
-
 class WireCommits {
  public:
   // REQUIRES: both outlive it.

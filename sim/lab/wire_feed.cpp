@@ -349,7 +349,7 @@ std::optional<client::Blocker> WireFeed::former_leader(const Peer& peer, Partiti
   if (!peer.unheard || partition == nullptr) return std::nullopt;
   for (const NodeIndex broker : peer.timed_out) {
     const NodeId id = run_.world().node_id(broker);
-    if (broker != leader_of(ref) && is_silent(run_.world(), broker) &&
+    if (broker != leader_of(ref) && run_.world().silent(broker) &&
         std::ranges::contains(partition->replicas, id))
       return client::Blocker{.kind = BlockerKind::kConnection, .node = id, .connects_again = true};
   }

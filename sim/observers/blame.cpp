@@ -373,6 +373,7 @@ std::optional<Cause> Blame::under_min_isr(const PartitionState& partition, NodeI
     cause.peer = fenced.front();
     cause.detail = why_unheard(*cause.peer);
   }
+  if (held_back && !all_replicas_run(partition)) cause.detail = "another replica is away";
   if (!held_back && !cause.peer &&
       std::ranges::any_of(partition.replicas, [this](NodeId id) { return has_full_disk(id); }))
     cause.detail = "a full disk has stopped a replica";
@@ -487,10 +488,7 @@ bool Blame::all_replicas_run(const PartitionState& partition) const {
 }
 
 std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
-  const world::World& world = scene_.world;
-  if (world.paused(broker) || world.state(broker) == world::ProcessState::kOff) {
-    return Cause{Why::kSilentBroker, broker};
-  }
+  if (scene_.world.silent(broker)) return Cause{Why::kSilentBroker, broker};
   switch (obstacle(client, broker)) {
     case world::Obstacle::kPartition:
       return Cause{Why::kPartitioned, broker};

@@ -340,6 +340,10 @@ class Blame {
                                                      const PartitionState* only = nullptr) const;
   [[nodiscard]] std::optional<Cause> failing_markers_of(ProducerId producer,
                                                         const PartitionState& partition) const;
+  // Empty unless a missed marker keeps the broker's last stable offset at or below `next`.
+  [[nodiscard]] std::optional<Cause> missed_marker(const PartitionState& partition,
+                                                   std::optional<NodeIndex> broker,
+                                                   Offset next) const;
   [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
   [[nodiscard]] std::vector<const PartitionState*> partitions_of_transaction(

@@ -306,7 +306,8 @@ Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
   const std::string& group = history_.readers()[id].group;
   const PartitionState* offsets = home(group::kOffsetsTopic, group);
   if (request.blocker.error == ErrorCode::kUnstableOffsetCommit && offsets != nullptr) {
-    return open_transaction(Why::kPendingOffsets, *offsets);
+    return missed_marker(*offsets, leader_of(*offsets), offsets->ghost_end)
+        .value_or(open_transaction(Why::kPendingOffsets, *offsets));
   }
   return in_step(of_coordinator(request, group), Cause::Step::kJoin);
 }
@@ -348,9 +349,11 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   if (is_leader_away(cause.why) || cause.why == Why::kNoLeader || cause.why == Why::kMetadataLost)
     return cause;
   const checkers::TransactionLedger& ledger = scene_.state.transactions();
-  if (history_.readers()[id].read_committed && ledger.active() &&
-      ledger.stable_end(partition) <= next) {
-    return open_transaction(Why::kOpenTransaction, partition);
+  if (history_.readers()[id].read_committed && ledger.active()) {
+    if (auto missed = missed_marker(partition, follows ? asked->node : leader_of(partition), next))
+      return *missed;
+    if (ledger.stable_end(partition) <= next)
+      return open_transaction(Why::kOpenTransaction, partition);
   }
   if (!is_vague(cause)) return cause;
   // A new leader serves no more than its own high watermark.

@@ -430,6 +430,25 @@ std::optional<Cause> Blame::failing_markers_of(ProducerId producer,
   return std::nullopt;
 }
 
+std::optional<Cause> Blame::missed_marker(const PartitionState& partition,
+                                          std::optional<NodeIndex> broker, Offset next) const {
+  const replica::Partition* held =
+      broker && !partition.missed_markers.empty()
+          ? checkers::partition_at(scene_.world, partition.ref, *broker)
+          : nullptr;
+  const auto oldest = held ? held->log().producers().unstable().oldest() : std::nullopt;
+  if (!oldest || oldest->first > next ||
+      partition.missed_marker(scene_.world.node_id(*broker), oldest->first) == nullptr)
+    return std::nullopt;
+  const std::int64_t kept_ms = held->log().identity().config->delete_retention_ms;
+  const bool internal = metadata::is_internal(partition.promise.name);
+  return Cause{Why::kMissedMarker,
+               broker,
+               {internal ? "log.cleaner.delete.retention.ms" : "delete.retention.ms",
+                internal ? Advice::Scope::kBroker : Advice::Scope::kTopic, kept_ms,
+                std::max(10 * kept_ms, scene_.driver.plan().chaos.whole_ms() * 2)}};
+}
+
 // The oldest open transaction of the partition ends with its timeout if its producer is gone or cut
 // off.
 Cause Blame::open_transaction(Why why, const PartitionState& partition) const {

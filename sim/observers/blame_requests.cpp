@@ -152,7 +152,9 @@ Cause Blame::follow(const Request& request) const {
   const Cause cause = or_setback(request.client, at_client(request, broker));
   if (auto impatient = is_consequence(cause.why) ? gives_up_early(request) : std::nullopt)
     return *impatient;
-  if (cause.why != Why::kRefused || cause.error != protocol::ErrorCode::kNotEnoughReplicas)
+  // A former leader gives these errors because nobody replicates what it writes.
+  if (cause.why != Why::kRefused || (cause.error != protocol::ErrorCode::kNotEnoughReplicas &&
+                                     cause.error != protocol::ErrorCode::kConcurrentTransactions))
     return cause;
   return with_cut(cause, stale_broker(request.client, partition, blocker.node));
 }

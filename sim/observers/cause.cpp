@@ -106,6 +106,10 @@ constexpr WhyRow kWhyRows[] = {
      "an open transaction of {node} holds the last stable offset", kHides},
     {Why::kPendingOffsets, "pending offsets",
      "an open transaction of {node} has pending offsets for the group", kHides},
+    {Why::kMissedMarker, "missed marker",
+     "a transaction stays open on {node}, because compaction removed its marker before {node} had "
+     "copied it",
+     kHides},
     {Why::kTransactionTimeout, "transaction timed out",
      "the coordinator aborts transactions that take too long", kHides},
     {Why::kFenced, "fenced", "another producer has taken the transactional id", kHides},

@@ -127,6 +127,7 @@ enum class Why : std::uint8_t {
   kCannotRejoin,
   kConnectsTimeOut,
   kRequestsTimeOut,
+  kMissedMarker,
 };
 
 struct WhyRow {

@@ -18,6 +18,7 @@ struct RetentionClues {
 
   // The first server that filled its disk. Shares are in percent of its used bytes.
   struct FullDisk {
+    static constexpr std::int64_t kNotableShare = 10;
     NodeIndex broker;
     std::int64_t deleted_share = 0;  // files that wait for file.delete.delay.ms
     std::string topic = {};          // the largest

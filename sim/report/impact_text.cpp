@@ -26,6 +26,14 @@ std::string brief(Duration time) {
   return fmt::format("{} ms", (time + microseconds(500)).whole_ms());
 }
 
+// "a; b; c; 2 more"
+std::string first_of(const std::vector<std::string>& names, std::string_view separator = "; ") {
+  const std::size_t shown = std::min(names.size(), kReasonsShown);
+  return printable(fmt::format(
+      "{}{}", fmt::join(std::span(names).first(shown), separator),
+      shown < names.size() ? fmt::format("{}{} more", separator, names.size() - shown) : ""));
+}
+
 // Shorter waits are not recorded.
 std::string wait_length(Duration time) { return time == Duration{} ? "at most 1 s" : brief(time); }
 
@@ -109,7 +117,37 @@ bool is_notable(Duration part, const Impact::Wait& wait) {
   return part > history::kStall * 3 && part * 10 > wait.total;
 }
 
-std::string reasons_of(const Impact::Wait& wait) {
+// One cause that passes from node to node could hide among the other causes.
+Impact::Wait with_nodes_joined(Impact::Wait wait) {
+  Duration shown;
+  for (const Impact::Reason* reason : main_reasons(wait)) shown = shown + reason->lasted;
+  if (shown * 3 >= wait.total * 2) return wait;
+  std::vector<Impact::Reason> joined;
+  std::vector<std::vector<std::string>> others;
+  for (Impact::Reason& reason : wait.reasons) {
+    const auto alike = std::ranges::find_if(joined, [&reason](const Impact::Reason& one) {
+      Cause moved = reason.cause;
+      moved.node = one.cause.node;
+      return moved == one.cause && !reason.node.empty() && !one.node.empty();
+    });
+    if (alike == joined.end()) {
+      joined.push_back(std::move(reason));
+      others.emplace_back();
+    } else if (reason.lasted >= history::kStall) {
+      alike->lasted = alike->lasted + reason.lasted;
+      others[static_cast<std::size_t>(alike - joined.begin())].push_back(reason.node);
+    }
+  }
+  for (std::size_t i = 0; i < joined.size(); ++i) {
+    if (!others[i].empty()) joined[i].text += "; likewise " + first_of(others[i], ", ");
+  }
+  std::ranges::stable_sort(joined, std::greater{}, &Impact::Reason::lasted);
+  wait.reasons = std::move(joined);
+  return wait;
+}
+
+std::string reasons_of(const Impact::Wait& whole) {
+  const Impact::Wait wait = with_nodes_joined(whole);
   std::vector<const Impact::Reason*> shown = main_reasons(wait);
   // The only other cause needs no more room than the line that would stand for it.
   if (shown.size() + 1 == wait.reasons.size() &&
@@ -187,14 +225,6 @@ std::string latency_text(std::string_view kind, const Impact::Latency& latency) 
   if (latency.records == 0) return {};
   return fmt::format("{} p50 {}, p99 {}, max {}", kind, brief(latency.p50), brief(latency.p99),
                      brief(latency.max));
-}
-
-// "a; b; c; 2 more"
-std::string first_of(const std::vector<std::string>& names) {
-  const std::size_t shown = std::min(names.size(), kReasonsShown);
-  return printable(
-      fmt::format("{}{}", fmt::join(std::span(names).first(shown), "; "),
-                  shown < names.size() ? fmt::format("; {} more", names.size() - shown) : ""));
 }
 
 std::string differences_text(const FaultExperiment& one) {

@@ -211,4 +211,10 @@ std::int64_t config_number(const ConfigMap& config, ConfigKind kind, const std::
                        whole_number(find_config(kind, name)->default_value).value_or(0));
 }
 
+std::int64_t topic_number(const ConfigMap& brokers, const ConfigMap& own, const std::string& name) {
+  return config_number(own, name,
+                       config_number(brokers, find_topic_config(name)->server_name,
+                                     config_number(brokers, ConfigKind::kTopic, name)));
+}
+
 }  // namespace logarium::scenario

@@ -58,5 +58,8 @@ struct ConfigOwner {
 // The same, or else its default. REQUIRES: the kind has this config.
 [[nodiscard]] std::int64_t config_number(const ConfigMap& config, ConfigKind kind,
                                          const std::string& name);
+// A topic config: the topic's own value, or else that of the brokers.
+[[nodiscard]] std::int64_t topic_number(const ConfigMap& brokers, const ConfigMap& own,
+                                        const std::string& name);
 
 }  // namespace logarium::scenario

@@ -101,6 +101,10 @@ class World {
   [[nodiscard]] NodeKind kind(NodeIndex node) const { return at(node).kind; }
   [[nodiscard]] ProcessState state(NodeIndex node) const { return at(node).state; }
   [[nodiscard]] bool paused(NodeIndex node) const { return at(node).paused; }
+  // It neither answers nor resets a connection.
+  [[nodiscard]] bool silent(NodeIndex node) const {
+    return paused(node) || state(node) == ProcessState::kOff;
+  }
   // Its process runs, and its start time is not over yet.
   [[nodiscard]] bool starting(NodeIndex node) const {
     const Ring<WaitingInput>& waiting = at(node).waiting;
