@@ -75,6 +75,14 @@ struct Evidence {
   std::vector<Impact::UnseenRead> unseen_reads;
   // The same while a group had no member. `longest unread` has counted these times.
   std::vector<Impact::UnseenRead> memberless_reads;
+  // For how long records may have waited in a client whose application was working on earlier ones.
+  std::vector<Impact::UnseenRead> queued_reads;
+  // By reader and partition, in order: its client sent no fetch, and had records to process.
+  struct Busy {
+    history::Period period;
+    Duration doubt;  // the part in which no commits showed that
+  };
+  std::map<std::pair<history::ReaderId, PartitionRef>, std::vector<Busy>> busy;
   // Records of one partition that a reader may have missed, although they were sent to one of the
   // consumers with its client.id.
   struct HiddenMisses {

@@ -61,10 +61,8 @@ class ImpactFinder {
     }
     for (const auto& [of, unread] : out_.unread)
       out_.longest_unread = std::max(out_.longest_unread, unread);
-    for (const auto& [of, time] : unfetched_) {
-      const history::Reader& reader = history.readers()[of.first];
-      out_.unfetched.push_back({reader.clients.front(), reader.group, of.second, time});
-    }
+    out_.unfetched = unseen_reads(unfetched_);
+    out_.maybe_busy = unseen_reads(maybe_busy_);
     add_commits();
     add_longest();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
@@ -78,6 +76,17 @@ class ImpactFinder {
   }
 
  private:
+  using ByTopic = std::map<std::pair<history::ReaderId, std::string>, Duration>;
+
+  [[nodiscard]] std::vector<Impact::UnseenRead> unseen_reads(const ByTopic& times) const {
+    std::vector<Impact::UnseenRead> out;
+    for (const auto& [of, time] : times) {
+      const history::Reader& reader = run_.history().readers()[of.first];
+      out.push_back({reader.clients.front(), reader.group, of.second, time});
+    }
+    return out;
+  }
+
   [[nodiscard]] std::string topic_of(PartitionRef ref) const {
     const auto topic = topics_.find(ref.topic);
     return topic == topics_.end() ? logarium::to_string(ref.topic) : topic->second;
@@ -402,10 +411,12 @@ class ImpactFinder {
       stalls.push_back({{*reading.waiting, now_, true}, reading.backlog.oldest(now_)});
     if (stalls.empty()) return;
     Impact::Wait wait = wait_in(ref, reader.name, id);
-    Duration unfetched;
+    Duration unfetched, maybe_busy;
+    const auto busy = evidence_.busy.find({id, ref});
     for (const history::Reading::Stall& whole : stalls) {
       const auto& [period, never_read] = whole;
       std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
+      if (busy != evidence_.busy.end()) maybe_busy = maybe_busy + mark_busy(phases, busy->second);
       // The consumers of a scenario keep their partitions.
       if (!reader.joins && (never_read || evidence_.clients.empty()))
         unfetched = unfetched + drop_unfetched(phases, whole);
@@ -421,6 +432,8 @@ class ImpactFinder {
     }
     if (unfetched.ns > 0 && evidence_.clients.empty())
       unfetched_[{id, wait.topic}] = std::max(unfetched_[{id, wait.topic}], unfetched);
+    if (maybe_busy > kStall)
+      maybe_busy_[{id, wait.topic}] = std::max(maybe_busy_[{id, wait.topic}], maybe_busy);
     keep(std::move(wait), out_.unreadable);
   }
 
@@ -484,7 +497,7 @@ class ImpactFinder {
   std::map<Uuid, std::string> topics_;
   Instant now_;
   Impact out_;
-  std::map<std::pair<history::ReaderId, std::string>, Duration> unfetched_;  // by topic
+  ByTopic unfetched_, maybe_busy_;
 };
 
 }  // namespace

@@ -96,7 +96,8 @@ struct Impact {
   // reader.
   std::map<std::pair<std::string, std::uint32_t>, Duration> unread;
   Duration longest_unread;
-  std::vector<UnseenRead> unfetched;  // consumers without a group that stopped fetching
+  std::vector<UnseenRead> unfetched;   // consumers without a group that stopped fetching
+  std::vector<UnseenRead> maybe_busy;  // real consumers that paused after a large fetch
 
   // Whether `longest_write` is far longer than any producer's time without acknowledgements.
   [[nodiscard]] bool has_slow_write() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace logarium::run {
 namespace {
@@ -66,6 +67,27 @@ Stalls read_stalls_in(const Phases& phases) {
     }
   }
   return out;
+}
+
+Duration mark_busy(Phases& phases, const std::vector<Evidence::Busy>& busy) {
+  Phases out;
+  Duration doubt;
+  for (Phase rest : phases) {
+    auto one = std::ranges::upper_bound(busy, rest.from, {},
+                                        [](const Evidence::Busy& any) { return any.period.to; });
+    for (; rest.cause.why == Why::kNoFetch && one != busy.end() && one->period.from < rest.to;
+         ++one) {
+      const Instant from = std::max(rest.from, one->period.from);
+      const Instant to = std::min(rest.to, one->period.to);
+      if (from > rest.from) out.push_back({rest.from, from, rest.cause});
+      out.push_back({from, to, {Why::kBusy}});
+      doubt = doubt + std::min(one->doubt, to - from);
+      rest.from = to;
+    }
+    if (rest.from < rest.to || out.empty()) out.push_back(rest);
+  }
+  phases = std::move(out);
+  return doubt;
 }
 
 Duration drop_unfetched(Phases& phases, const history::Reading::Stall& stall) {

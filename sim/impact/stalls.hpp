@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/history/history.hpp"
+#include "sim/impact/evidence.hpp"
 #include "sim/observers/cause_log.hpp"
 
 namespace logarium::run {
@@ -18,6 +19,11 @@ using Stalls = std::vector<std::vector<CauseLog::Phase>>;
 // Without the time in which the reader would not have taken a record. In a restart loop, of three
 // lives or more, short ones count too, and so does a downtime of up to kStall between two of them.
 [[nodiscard]] Stalls read_stalls_in(const std::vector<CauseLog::Phase>& phases);
+
+// Turns the phases without a fetch into `busy` ones where those periods cover them. Returns how
+// much of that time is in doubt.
+[[nodiscard]] Duration mark_busy(std::vector<CauseLog::Phase>& phases,
+                                 const std::vector<Evidence::Busy>& busy);
 
 // A real consumer outside a group does not say whether it has paused or given the partition up.
 // Removes the phases since it stopped fetching, and returns their time. One that only had to

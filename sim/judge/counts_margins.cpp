@@ -118,16 +118,18 @@ Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
   for (const auto& [group, wait] : evidence_.doubtful_reads) {
     if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
   }
+  const bool of_age = name.count->name == "longest unread";
   // One consumer's doubts about one topic add up.
   std::map<std::pair<history::ClientId, std::string>, Duration> sums;
-  for (const auto* list :
-       {&evidence_.unseen_reads, &evidence_.memberless_reads, &outcome_.impact.unfetched}) {
-    if (list == &evidence_.memberless_reads && name.count->name == "longest unread") continue;
+  for (const auto* list : {&evidence_.unseen_reads, &outcome_.impact.unfetched,
+                           of_age ? &evidence_.queued_reads : &evidence_.memberless_reads,
+                           of_age ? nullptr : &outcome_.impact.maybe_busy}) {
+    if (list == nullptr) continue;
     for (const Impact::UnseenRead& one : *list) {
       const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
       if (!in_group || !has_topic(name, one.topic) || !has_client(name, one.client)) continue;
       Duration& sum = sums[{one.client, one.topic}];
-      if (!one.overlaps || name.count->name != "longest unread") sum = sum + one.time;
+      if (!one.overlaps || !of_age) sum = sum + one.time;
       longest = std::max({longest, sum, one.time});
     }
   }

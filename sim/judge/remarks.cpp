@@ -458,6 +458,13 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
                               "paused, or given the partition up",
                               client_name(run, one.client), one.topic, in_seconds(one.time, 1))));
   }
+  for (const Impact::UnseenRead& one : outcome.impact.maybe_busy) {
+    outcome.remarks.push_back(printable(fmt::format(
+        "{} sent no fetch for {} s while records of {} waited; the time without reads leaves that "
+        "out, because its application may have been processing earlier ones",
+        one.group.empty() ? client_name(run, one.client) : "a member of group " + one.group,
+        in_seconds(one.time, 1), one.topic)));
+  }
   add_notices(outcome, run);
 }
 

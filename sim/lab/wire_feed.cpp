@@ -20,6 +20,12 @@ bool is_of_handshake(const Message& response) {
          api == protocol::ApiKey::kSaslAuthenticate;
 }
 
+bool may_name_leaders(const Message& response) {
+  const auto api = static_cast<protocol::ApiKey>(response.api_key());
+  return api == protocol::ApiKey::kMetadata || api == protocol::ApiKey::kProduce ||
+         api == protocol::ApiKey::kFetch;
+}
+
 }  // namespace
 
 WireFeed::WireFeed(run::Run& run, const Ledger& ledger) : run_(run), ledger_(ledger) {
@@ -78,7 +84,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
     refusing.erase(own.broker);
   }
   peers_[client.node].timed_out.erase(own.broker);
-  peers_[client.node].unheard = false;
+  if (may_name_leaders(response)) peers_[client.node].unheard = false;
   peers_[client.node].answered = run_.world().now();
   end_attempts(own.asked.front().entry);
   const Instant due = own.asked.front().due;
@@ -344,12 +350,15 @@ client::Blocker WireFeed::connecting(PartitionRef ref) const {
 }
 
 // Without new metadata it still tries the former leader, where the wire shows no connect.
-std::optional<client::Blocker> WireFeed::former_leader(const Peer& peer, PartitionRef ref) const {
+std::optional<client::Blocker> WireFeed::former_leader(NodeIndex client, PartitionRef ref) const {
+  const Peer& peer = peers_.at(client);
   const checkers::PartitionState* partition = run_.suite().state().find(ref);
   if (!peer.unheard || partition == nullptr) return std::nullopt;
   for (const NodeIndex broker : peer.timed_out) {
     const NodeId id = run_.world().node_id(broker);
-    if (broker != leader_of(ref) && run_.world().silent(broker) &&
+    if (broker != leader_of(ref) &&
+        (run_.world().silent(broker) ||
+         run_.world().obstacle(client, broker) == world::Obstacle::kPartition) &&
         std::ranges::contains(partition->replicas, id))
       return client::Blocker{.kind = BlockerKind::kConnection, .node = id, .connects_again = true};
   }
@@ -379,7 +388,7 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
     if (run_.world().now() - line.asked.front().due > history::kStall) blocker.error = {};
     return blocker;
   }
-  if (const auto former = former_leader(peer, ref)) return *former;
+  if (const auto former = former_leader(client, ref)) return *former;
   if (cannot_connect(client, ref)) return connecting(ref);
   // Until it has a connection to the leader, any request to a paused broker may hold it up.
   const bool linked =
@@ -407,7 +416,7 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
     return {
         .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
   }
-  if (const auto former = former_leader(peers_.at(client), ref)) return *former;
+  if (const auto former = former_leader(client, ref)) return *former;
   if (cannot_connect(client, ref)) return connecting(ref);
   constexpr auto kCoordinator = client::Blocker::Role::kGroupCoordinator;
   if (reads_.was_unstable(client, ref))

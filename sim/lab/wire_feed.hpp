@@ -116,7 +116,7 @@ class WireFeed final : public run::RealClients {
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
     // Brokers whose connection it has given up, until they answer. An idle one may stay open.
     std::set<NodeIndex> timed_out;
-    bool unheard = false;  // no broker has answered it since the last of those timeouts
+    bool unheard = false;  // no response could tell it of a new leader since the last of those
   };
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
@@ -128,7 +128,7 @@ class WireFeed final : public run::RealClients {
   void add_doubt(PartitionRef ref, const Writing& writing, Instant until);
   void look_for_gap(const Attempt& attempt, const Writing& writing);
   [[nodiscard]] std::vector<history::Period> counted(const Work& loop) const;
-  [[nodiscard]] std::optional<client::Blocker> former_leader(const Peer& peer,
+  [[nodiscard]] std::optional<client::Blocker> former_leader(NodeIndex client,
                                                              PartitionRef ref) const;
   [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
   void end_attempts(Ledger::Entry entry);

@@ -22,6 +22,7 @@ void ReadDoubts::raise(ByTopic& longest, const Start& of, Duration time) const {
 }
 
 void ReadDoubts::line_closed(Ledger::Line line) {
+  pauses_.closed(line);
   const Instant now = run_.world().now();
   if (const auto leave = leaves_.extract(line);
       leave && now - leave.mapped().second <= history::kStall)
@@ -293,6 +294,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
   for (const auto& [member, polling] : polling_) add_hang(member, polling, evidence);
   for (const auto& [group, periods] : attended_) add_death(group, evidence);
   loops_.add_to(evidence);
+  evidence.busy = pauses_.busy();
   // A last fetch or commit may have come since the last look.
   Unread unread = unread_;
   unread.look();

@@ -12,6 +12,7 @@
 
 #include "sim/impact/evidence.hpp"
 #include "sim/lab/read_loops.hpp"
+#include "sim/lab/wire_pauses.hpp"
 #include "sim/lab/wire_timestamps.hpp"
 #include "sim/lab/wire_unread.hpp"
 
@@ -58,6 +59,7 @@ class ReadDoubts {
   void fetches(Ledger::Line line, const Source& source, Offset offset,
                std::optional<std::uint32_t> rebalances);
   [[nodiscard]] Unread& unread() { return unread_; }
+  [[nodiscard]] FetchPauses& pauses() { return pauses_; }
 
   void add_to(run::Evidence& evidence) const;
 
@@ -109,6 +111,7 @@ class ReadDoubts {
   // By group: from a member's request until one asks to leave. The last may be open.
   std::map<history::ReaderId, std::vector<history::Period>> attended_;
   Unread unread_{run_};
+  FetchPauses pauses_;
   ReadLoops loops_{run_};
   std::map<Ledger::Line, std::pair<Member, Instant>> leaves_;  // the last of `hangs` on each line
   std::map<Start, history::Period> asking_;  // from the first request to the last, without success

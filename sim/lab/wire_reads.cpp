@@ -515,8 +515,12 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
     if (fetching.current && (fetching.beyond || partition.deleted))
       ask_again(line, client, history().newest({partition.topic, ref.partition}).value_or(ref));
   }
-  for (auto& [ref, fetching] : own)
+  std::vector<FetchPauses::Reading> readings;
+  for (auto& [ref, fetching] : own) {
     fetching.rebalances = history().readers()[fetching.readers.front()].rebalances;
+    if (fetching.current) readings.emplace_back(fetching.readers.front(), ref);
+  }
+  doubts_.pauses().resumed(line, readings, run_.world().now());
 }
 
 void WireReads::deliver(Ledger::Line line, const Client& client,
@@ -558,6 +562,8 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
                            note::TransactionOutcome::kAborted;
   if (!batch.is_control() && !aborted && from < fetching.next)
     history::append_ranges(batch, from, fetching.next, ranges);
+  if (!ranges.empty())
+    doubts_.pauses().got(line, client.node, fetching.next - from, run_.world().now());
   const std::vector<history::ReaderId> readers = readers_of(fetching);
   for (const history::ReaderId reader : readers) {
     const bool one_group = history().readers()[reader].joins && !ambiguous_.contains(client.id);

@@ -132,7 +132,8 @@ void WireReads::hear_progress(std::vector<Commit> commits) {
         .reader(*commit.reader)
         .commit_topics.emplace(commit.group, history().partitions().at(ref).topic);
     namesakes_.commits(*commit.reader, ref, commit.group);
-    doubts_.unread().commits(*commit.reader, ref, commit.offset);
+    if (doubts_.unread().commits(*commit.reader, ref, commit.offset))
+      doubts_.pauses().progressed(commit.client, run_.world().now());
   }
 }
 

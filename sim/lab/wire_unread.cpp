@@ -30,14 +30,27 @@ Duration uncounted_age(const history::Backlog& prefetched, const history::Readin
 
 }  // namespace
 
+bool Unread::Progress::works(Instant now) const {
+  const auto [before, last] = advanced;
+  return before > Instant{0} && std::max(last - before, now - last) <= history::kStall;
+}
+
 void Unread::taken(history::ReaderId reader, PartitionRef ref, Offset offset) {
   Offset& known = progress_[{reader, ref}].taken;
   known = std::max(known, offset);
 }
 
-void Unread::commits(history::ReaderId reader, PartitionRef ref, Offset offset) {
+bool Unread::commits(history::ReaderId reader, PartitionRef ref, Offset offset) {
+  const Instant now = run_.world().now();
   taken(reader, ref, offset);
-  first_commits_.try_emplace(reader, run_.world().now());
+  first_commits_.try_emplace(reader, now);
+  Progress& own = progress_[{reader, ref}];
+  if (offset <= own.committed) return false;
+  if (own.works(now)) own.queued = std::max(own.queued, own.prefetched.oldest(now));
+  own.prefetched.keep(offset, Offset(INT64_MAX));
+  own.committed = offset;
+  own.advanced = {own.advanced.back(), now};
+  return true;
 }
 
 Offset Unread::next_record(PartitionRef ref, Offset from) const {
@@ -72,6 +85,7 @@ void Unread::follow_commits(const Key& key, const history::Reading& reading) {
   own.prefetched.grow(reading.next, now);
   own.prefetched.keep(own.taken, reading.next);
   if (own.prefetched.oldest(now) > kCommitDue) {
+    if (own.works(now)) return;
     own.overdue = std::max(own.overdue, uncounted_age(own.prefetched, reading, now));
     return;
   }
@@ -145,7 +159,8 @@ void Unread::add_misses(const Key& key, const history::Reading& reading,
 void Unread::add_to(run::Evidence& evidence,
                     const std::function<bool(history::ReaderId)>& has_left) const {
   const Instant now = run_.world().now();
-  std::map<std::pair<history::ReaderId, std::string>, Duration> prefetched, abandoned, handovers;
+  std::map<std::pair<history::ReaderId, std::string>, Duration> prefetched, queued, abandoned,
+      handovers;
   for (const auto& [key, own] : progress_) {
     const auto& [id, ref] = key;
     const std::pair of(id, run_.history().partitions().at(ref).topic);
@@ -159,10 +174,14 @@ void Unread::add_to(run::Evidence& evidence,
                  ? std::max(last, uncounted_age(own.prefetched, *reading, now))
                  : Duration{};
     prefetched[of] = std::max(prefetched[of], own.earlier + last);
+    const Duration age =
+        std::max(own.queued, own.works(now) ? own.prefetched.oldest(now) : Duration{});
+    if (age > own.earlier + last) queued[of] = std::max(queued[of], age);
     abandoned[of] = std::max(abandoned[of], now - own.abandoned.value_or(now));
     handovers[of] = std::max(handovers[of], own.handovers);
   }
   const auto add = [&](const auto& times, std::string_view remark) {
+    auto& list = &times == &queued ? evidence.queued_reads : evidence.unseen_reads;
     for (const auto& [of, time] : times) {
       if (time <= history::kStall) continue;
       const history::Reader& reader = run_.history().readers()[of.first];
@@ -171,7 +190,7 @@ void Unread::add_to(run::Evidence& evidence,
       // An empty group would stand for every group.
       const std::string group = reader.group.empty() ? "no group" : reader.group;
       for (const history::ClientId client : reader.clients)
-        evidence.unseen_reads.push_back({client, group, of.second, time});
+        list.push_back({client, group, of.second, time});
       evidence.remarks.push_back(
           printable(fmt::format(fmt::runtime(remark), who, of.second, in_seconds(time, 1))));
     }
@@ -179,6 +198,10 @@ void Unread::add_to(run::Evidence& evidence,
   add(prefetched,
       "{} fetched records of {} and did not commit them for {} s; its client may have prefetched "
       "them while the application did not poll, or the application keeps failing on one of them");
+  add(queued,
+      "{} committed records of {} up to {} s after it had fetched them; they may have waited in "
+      "its "
+      "client while the application processed earlier ones");
   add(abandoned,
       "{} is gone, and records of {} have waited for {} s; it may have crashed, or finished");
   add(handovers, "{} was gone, and records of {} waited for {} s for a consumer with its group id");

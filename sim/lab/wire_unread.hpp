@@ -4,6 +4,7 @@
 // had its own assignment or subscription. These times are in doubt, like those of
 // wire_read_doubts.hpp.
 
+#include <array>
 #include <functional>
 #include <map>
 #include <optional>
@@ -22,8 +23,8 @@ class Unread {
 
   // A fetch has shown that the application has the records below `offset`.
   void taken(history::ReaderId reader, PartitionRef ref, Offset offset);
-  // A request to commit shows the same, whether or not it succeeds.
-  void commits(history::ReaderId reader, PartitionRef ref, Offset offset);
+  // A request to commit shows the same, whether or not it succeeds. True if it advances.
+  bool commits(history::ReaderId reader, PartitionRef ref, Offset offset);
   void subscribed(history::ReaderId group, const Subscribers& members) {
     subscriptions_[group].update(members);
   }
@@ -36,11 +37,17 @@ class Unread {
   // One reader in one partition.
   struct Progress {
     Offset taken;
+    Offset committed{-1};
+    std::array<Instant, 2> advanced{Instant{0}, Instant{0}};  // its last two commits that did
     history::Backlog prefetched;
+    Duration queued;            // the longest wait while its commits kept advancing
     Duration overdue, earlier;  // the longest wait since its commits fell behind; the sum before
     std::optional<Instant> abandoned;  // since when records wait for a consumer that is gone
     Duration handovers;                // the sum of such waits that are over
     std::optional<Instant> arrived;    // since when it reads the partition
+
+    // Its commits keep advancing, so they show which records still wait in its client.
+    [[nodiscard]] bool works(Instant now) const;
   };
   using Key = std::pair<history::ReaderId, PartitionRef>;
 

@@ -541,5 +541,17 @@ class Losses(Case):
                          {'offset committed for a deleted topic': result['counts']['inputs lost']})
 
 
+class ThrottleBesideCrashes(Case):
+    def test_the_replicas_that_are_down_are_named_too(self):
+        result = run(
+            cluster={'brokers': 4}, duration='90s', clients=[producer(**{'value size': '5KB'})],
+            topics=[{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}],
+            faults=[{'at': '9s', 'throttle replication': {'topic': 't', 'limit': '200KB/s'}},
+                    {'at': '10s', 'reassign': {'partition': 't-0', 'replicas': [4, 2, 3]}},
+                    {'at': '15s', 'crash': ['broker(2)', 'broker(3)'], 'for': '20s'}])
+        cause = self.wait(result, 'without_writes', 20, 22, 'throttle', 'min.insync.replicas')
+        self.assertIn('another replica is away', cause['text'])
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -131,5 +131,19 @@ class Report(Case):
         self.assertIn('no fault was applied', call(['run'], CLUSTER, '--explain-faults').stdout)
 
 
+class ChangedSettings(unittest.TestCase):
+    def side_effects(self, target):
+        faults = [{'at': '10s', 'crash': 'leader(t-0)', 'for': '25s'},
+                  {'at': '15s', 'crash': target, 'for': '20s'}]
+        result = run('--explain', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     clients=[{'producer': {'topic': 't'}}], faults=faults)
+        return str([one['side_effects'] for one in result['experiments']])
+
+    def test_a_sooner_failover_gives_a_later_fault_a_target(self):
+        self.assertIn('the faults differ: crash leader(t-0) at 15.0 s is applied only then',
+                      self.side_effects('leader(t-0)'))
+        self.assertNotIn('the faults differ', self.side_effects('broker(3)'))
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -7,14 +7,15 @@ import unittest
 from verdict_test import Case, call, member, producer, run
 
 
-def report(faults, config=None, capacity='1GB', **load):
+def report(faults, config=None, capacity='1GB', *options, **load):
     """200 KB a second, so 10 MB are full after 50 s."""
     checks = {'log.retention.check.interval.ms': 1000, 'log.initial.task.delay.ms': 1000}
     topic = {'name': 't', 'assignment': [[1, 2, 3]],
              'config': {'segment.bytes': 200_000, **(config or {})}}
     done = call(['run'], {'duration': '100s', 'cluster': {'config': checks}, 'topics': [topic],
                           'disk': {'capacity': capacity}, 'faults': faults,
-                          'clients': [producer(rate='20/s', **{'value size': '10KB'}, **load)]})
+                          'clients': [producer(rate='20/s', **{'value size': '10KB'}, **load)]},
+                *options)
     assert done.stdout, done.stderr
     return done.stdout
 
@@ -30,6 +31,22 @@ class FullDisks(Case):
         deleted, kept = shares.groups()
         self.assertAlmostEqual(int(deleted), 70, delta=5)
         self.assertAlmostEqual(int(kept), 30, delta=5)
+
+    def test_the_delay_is_tried_only_if_deleted_segments_fill_the_disk(self):
+        self.assertIn('with file.delete.delay.ms=0: 0 seconds without acks',
+                      report([], {'retention.ms': 15_000}, '10MB', '--explain'))
+        self.assertNotIn('file.delete.delay.ms', report([], {}, '10MB', '--explain'))
+
+    def test_disks_that_fill_in_turn_are_one_cause(self):
+        text = call(['run'], {
+            'duration': '90s', 'disk': {'capacity': '20MB'},
+            'cluster': {'config': {'log.retention.check.interval.ms': 1000,
+                                   'log.initial.task.delay.ms': 0}},
+            'topics': [{'name': 't',
+                        'config': {'retention.bytes': 5_000_000, 'segment.bytes': 1 << 20}}],
+            'clients': [producer(name='p', **{'value size': '5KB'})]}).stdout
+        lasted = re.search(r'([\d.]+) s: leader .* its disk is full; likewise broker-\d', text)
+        self.assertGreater(float(lasted[1]), 13, text)  # more than one session
 
     def test_a_future_timestamp_is_named_only_if_it_blocks_retention(self):
         ahead = clock('client(producer-1)', '50m')

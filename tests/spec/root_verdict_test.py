@@ -25,6 +25,17 @@ class FormerLeader(Case):
         self.assertGreater(lasted(result, 'reads', 'fail with REQUEST_TIMED_OUT'), 22)
         self.assertEqual(lasted(result, 'reads', 'which lags'), 0)
 
+    def test_it_refuses_the_next_transaction_because_its_metadata_is_stale(self):
+        copier = {'name': 'w', 'group': 'g', 'from': 't', 'to': 'o', 'count': 2, 'static': False}
+        result = run(cluster={'brokers': 4, 'racks': list('abcd'),
+                              'config': {'min.insync.replicas': 2}},
+                     topics=[{'name': 't', 'assignment': [[1, 2, 3], [2, 3, 4]]}, {'name': 'o'}],
+                     clients=[producer(name='p', rate='20/s', keys={'uniform': [0, 99]}),
+                              {'copier': copier}],
+                     faults=[cut(18, 'broker(4)', 35)], duration='85s')
+        self.assertGreater(lasted(result, 'commits', 'CONCURRENT_TRANSACTIONS; broker-4 has stale'),
+                           10)
+
     def test_a_follower_that_lacks_the_records_lags(self):
         selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
         result = run(cluster={'racks': ['a', 'b', 'c'],
