@@ -403,6 +403,10 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
     {Rule::kStopReplicaChecksLeaderEpoch, "stop-replica-checks-leader-epoch",
      "In ZooKeeper mode, a broker ignores a StopReplica from before its replica's leader epoch.",
      "KIP-570, KAFKA-9539"},
+    {Rule::kMarkersWaitForLeader, "markers-wait-for-leader",
+     "A coordinator keeps the marker for a partition without a leader, and sends it to the next "
+     "one. Kafka 4.3.0 to 4.4.0 drops it.",
+     "KAFKA-20734"},
 }};
 
 }  // namespace

@@ -141,6 +141,8 @@ enum class Rule : std::uint8_t {
   kCheckRegistrationOwner,        // a registration counts only in the broker's own session
   kAbortEventWhenDeposed,         // what ZooKeeper refused is not sent to brokers
   kStopReplicaChecksLeaderEpoch,  // a late StopReplica deletes nothing
+  // transactions, again: a rule keeps its number
+  kMarkersWaitForLeader,  // off: a partition without a leader counts as deleted
   kCount,
 };
 

@@ -158,7 +158,7 @@ void Directory::loaded(StepContext& ctx, const IoDone& done) {
       result_.clean_epoch = marker_epoch(text);
       break;
     case kOffsets: {
-      // As Kafka: a checkpoint that cannot be read counts as empty, and recovery takes longer.
+      // A checkpoint that cannot be read counts as empty, and recovery takes longer.
       auto offsets = decode_offsets(text);
       if (offsets.ok()) saved_[loading.what] = std::move(offsets).value();
       break;

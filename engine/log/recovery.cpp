@@ -341,6 +341,7 @@ void Recovery::snapshot_read(StepContext& ctx, const Identity& identity, const B
     return choose_snapshot(ctx, identity);
   }
   log_.producers = std::move(decoded).value();
+  log_.producers.expire(ctx.wall().unix_ms(), identity.config->producer_id_expiration_ms);
   MARK_IF(!log_.producers.unstable().open().empty(), "log: recovery loads an open transaction");
   replay_from_ = at;
   begin_scan(ctx, identity);

@@ -5,8 +5,17 @@
 
 namespace logarium::replica {
 
+namespace {
+
+bool has_work(const log::Log& log) {
+  const log::Config& config = *log.identity().config;
+  return log.has_dirt() || (config.compacted && config.delete_by_retention);
+}
+
+}  // namespace
+
 void Compactions::on_change(Env& env, const Partition& partition) {
-  if (!partition.log().has_dirt() || busy(env) || env.port.step.timers().armed(timer_)) return;
+  if (!has_work(partition.log()) || busy(env) || env.port.step.timers().armed(timer_)) return;
   look_later(env);
 }
 
@@ -38,8 +47,8 @@ void Compactions::begin_next(Env& env) {
   bool more = false;
   for (const auto& [ref, slot] : env.replicas.ordered()) {
     const Partition& partition = env.replicas.get(slot);
+    more = more || has_work(partition.log());
     if (!partition.log().has_dirt()) continue;
-    more = true;
     if (!partition.leader_epoch()) continue;  // it may lack its topic's configs
     const auto dirt = partition.log().dirt(now);
     if (!dirt || !dirt->due || (best && dirt->millionths <= dirtiest.millionths)) continue;

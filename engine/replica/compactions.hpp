@@ -1,7 +1,8 @@
 #pragma once
 // Compactions: which log of this broker is compacted when. One at a time, the one with the largest
 // share of uncompacted bytes first, as Kafka's cleaner does; when none is worth it, the next look
-// comes after log.cleaner.backoff.ms. While no log has anything to compact, no timer runs.
+// comes after log.cleaner.backoff.ms. Each look also applies the retention of logs with
+// cleanup.policy=compact,delete. While no log has that or anything to compact, no timer runs.
 
 #include "engine/replica/env.hpp"
 

@@ -29,10 +29,11 @@ bool counts_for_throttle(const Env& env, const Partition& partition) {
 }
 
 // KIP-73: a follower that lacks committed records does not ask while its broker is over the rate.
+// As in Kafka, it counts as lacking some until its first response in a leader epoch.
 bool waits_for_throttle(const Env& env, const Partition& partition) {
   if (!counts_for_throttle(env, partition)) return false;
   const std::optional<Offset> committed = partition.following().leader_high_watermark;
-  return committed && partition.log_end() < *committed &&
+  return (!committed || partition.log_end() < *committed) &&
          env.throttles.follower.exceeded(env.now());
 }
 

@@ -256,7 +256,7 @@ void Manager::on_timer(rpc::Port& port, Cookie fired) {
       break;
     case What::kRetention:
       // Before the first metadata every log has the server's defaults, not its topic's configs.
-      if (state_->published) state_->retain(env);
+      if (state_->published) state_->retain(env, State::Retainer::kScheduler);
       port.step.arm(milliseconds(config.log_retention_check_interval_ms), fired);
       break;
     case What::kProducerExpiry:
@@ -264,6 +264,7 @@ void Manager::on_timer(rpc::Port& port, Cookie fired) {
       port.step.arm(milliseconds(config.producer_id_expiration_check_interval_ms), fired);
       break;
     case What::kCompaction:
+      state_->retain(env, State::Retainer::kCleaner);
       state_->compactions.on_timer(env);
       break;
     case What::kFetchReply:

@@ -32,7 +32,9 @@ void Manager::State::take_log_event(Env& env, Slot slot, Partition& partition) {
     offsets.on_lookup(env, slot, *lookup);
   } else if (std::holds_alternative<log::Compacted>(event)) {
     storage.save_compacted(env, slot);
-    if (!storage.closing()) compactions.on_done(env);
+    if (storage.closing()) return;
+    retain(env, Retainer::kCleaner);
+    compactions.on_done(env);
   } else {
     storage.on_log_event(env, slot, event);
     if (std::holds_alternative<log::TruncateDone>(event)) partition.lead_if_elected(env.scene());
@@ -127,8 +129,14 @@ void Manager::State::shrink_isrs(Env& env) {
   }
 }
 
-void Manager::State::retain(Env& env) {
-  for (const auto& [ref, slot] : replicas.ordered()) retain(env, slot, env.port.step.wall());
+void Manager::State::retain(Env& env, Retainer by) {
+  for (const auto& [ref, slot] : replicas.ordered()) {
+    const log::Log& log = replicas.get(slot).log();
+    const bool of_cleaner =
+        log.identity().config->compacted && log.identity().config->delete_by_retention;
+    if (of_cleaner == (by == Retainer::kCleaner) && !(of_cleaner && log.compacting()))
+      retain(env, slot, env.port.step.wall());
+  }
 }
 
 std::size_t Manager::State::retain(Env& env, Slot slot, WallTime now) {

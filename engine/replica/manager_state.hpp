@@ -36,7 +36,9 @@ struct Manager::State {
   void watch(Slot slot, Partition& partition);
   void arm_tasks(Env& env);
   void shrink_isrs(Env& env);
-  void retain(Env& env);
+  // As in Kafka, the cleaner applies the retention of compacted logs.
+  enum class Retainer : std::uint8_t { kScheduler, kCleaner };
+  void retain(Env& env, Retainer by);
   // One replica's pass; returns how many segments it deleted.
   std::size_t retain(Env& env, Slot slot, WallTime now);
   void expire_producers(Env& env);

@@ -100,7 +100,7 @@ class Coordinator {
   metadata::ImageRef image_;
   std::int32_t partitions_ = 0;  // of the state topic; 0 while there is none
   std::map<PartitionIndex, Shard> shards_;
-  Markers markers_;
+  Markers markers_{config_.rules};
   std::map<coordinator::CallId, Adding> adding_;
   bool tasks_run_ = false;         // those that abort transactions and expire ids
   std::vector<Outcome> outcomes_;  // empty between calls

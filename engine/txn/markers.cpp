@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/metadata/lookup.hpp"
 #include "engine/protocol/messages/write_txn_markers.hpp"
 #include "engine/txn/timer.hpp"
@@ -61,9 +62,11 @@ void Markers::route(StepContext& step, const Queue& markers) {
       delivered_.push_back({marker.second, marker.first.second});
     } else if (partition->leader) {
       queued_[*partition->leader].insert(marker);
-    } else {
+    } else if (rules_.on(Rule::kMarkersWaitForLeader)) {
       MARK("txn: a marker's partition has no leader");
       delay(step, marker);
+    } else {
+      delivered_.push_back({marker.second, marker.first.second});
     }
   }
 }

@@ -13,6 +13,7 @@
 
 #include "engine/base/node.hpp"
 #include "engine/base/ring.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/txn/transaction.hpp"
 
@@ -44,6 +45,8 @@ class Markers {
     TopicPartition partition;
   };
 
+  explicit Markers(const Rules& rules) : rules_(rules) {}
+
   void metadata_applied(StepContext& step, metadata::ImageRef image);
   // REQUIRES: metadata was applied.
   void send(StepContext& step, Decision decision, const Partitions& partitions);
@@ -67,6 +70,7 @@ class Markers {
   void route(StepContext& step, const Queue& markers);
   void delay(StepContext& step, const Queue::value_type& marker);
 
+  Rules rules_;
   metadata::ImageRef image_;
   std::map<NodeId, Queue> queued_;     // by leader; no queue is empty
   std::map<NodeId, Queue> in_flight_;  // has the broker until it has answered

@@ -322,8 +322,7 @@ constexpr std::string_view kThrottleRate = "*.replication.throttled.rate";
 // The quota or throttle behind a cause; empty if there is none.
 std::string_view limit_behind(const Cause& cause) {
   if (cause.why == Why::kThrottled) return cause.detail;
-  const bool throttled =
-      cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kReplicationThrottle;
+  const bool throttled = row_of(cause.why).name == row_of(Why::kReplicationThrottle).name;
   return throttled ? kThrottleRate : "";
 }
 

@@ -439,6 +439,10 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_early_deletions(outcome, run, evidence);
   add_record_advice(outcome, run, evidence);
   add_missed_by_replicas(outcome, run);
+  if (run.hindrances().marker_waited() && !run.suite().state().has_zookeeper())
+    outcome.remarks.emplace_back(
+        "a transaction ended while one of its partitions had no leader; Kafka 4.3.0 to 4.4.0 then "
+        "drops the marker (KAFKA-20734), as a run without the rule markers-wait-for-leader shows");
   add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {

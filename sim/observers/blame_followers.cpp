@@ -147,6 +147,11 @@ Cause Blame::slow_link(NodeIndex leader, NodeIndex follower, PartitionRef ref) c
 // A follower that runs and is reached.
 Cause Blame::awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) const {
   if (auto cause = failing_fetches(leader, follower)) return *cause;
+  if (const replica::Partition* own = checkers::partition_at(scene_.world, ref, follower);
+      own != nullptr && own->follower() != nullptr &&
+      own->follower()->fetching == replica::Fetching::kBackingOff &&
+      is_throttled(scene_.world, ref, follower, follower))
+    return {Why::kThrottledFollower, follower};
   if (auto cause = full_window(follower, leader, Message::Direction::kResponse)) return *cause;
   if (obstacle(leader, follower) == world::Obstacle::kDelay)
     return slow_link(leader, follower, ref);

@@ -128,6 +128,7 @@ enum class Why : std::uint8_t {
   kConnectsTimeOut,
   kRequestsTimeOut,
   kMissedMarker,
+  kThrottledFollower,
 };
 
 struct WhyRow {

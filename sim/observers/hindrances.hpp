@@ -28,13 +28,15 @@ class Hindrances {
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
   // Requests with acks=0 that were throttled. They have no response.
   [[nodiscard]] std::uint64_t throttled_silently() const { return throttled_silently_; }
-  // Whether a replication throttle held a follower outside the ISR back.
+  // Whether a replication throttle held a follower back.
   [[nodiscard]] bool held_back() const { return held_back_; }
+  // Whether a transaction ended while one of its partitions had no leader.
+  [[nodiscard]] bool marker_waited() const { return marker_waited_; }
 
  private:
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
-  bool quotas_ = false, held_back_ = false;
+  bool quotas_ = false, held_back_ = false, marker_waited_ = false;
   std::uint64_t throttled_ = 0, throttled_silently_ = 0;
 };
 

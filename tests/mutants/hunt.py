@@ -14,6 +14,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 SCENARIOS = sorted((HERE.parents[1] / "scenarios" / "chaos").glob("*.json"))
+RUN_LIMIT_S = 120  # a hundred times the usual
 
 
 @dataclass
@@ -30,6 +31,7 @@ def run(program: str, scenario: Path, seed: int, bug: int) -> Run:
     done = subprocess.run(
         [program, "run", str(scenario), "--seed", str(seed), "--json"],
         env={"BUG": str(bug)}, capture_output=True, text=True, check=False,
+        timeout=RUN_LIMIT_S if bug else None,
     )
     report = json.loads(done.stdout or "{}")
     failure = ""
@@ -45,9 +47,12 @@ def hunt(program: str, healthy: list[Run], bug: int, seed_cost: float) -> tuple[
     reaching = sorted((one for one in healthy if bug in one.reached),
                       key=lambda one: (one.seed, one.events))
     for one in reaching:
-        failure = run(program, one.scenario, one.seed, bug).failure
+        where = f"{one.scenario.stem}, seed {one.seed}"
+        try:
+            failure = run(program, one.scenario, one.seed, bug).failure
+        except subprocess.TimeoutExpired:
+            return False, f"missed; {where} takes over {RUN_LIMIT_S} s"
         if failure:
-            where = f"{one.scenario.stem}, seed {one.seed}"
             return True, f"{failure} in {where}, within {one.seed * seed_cost:.0f} s"
     return False, f"missed; {len(reaching)} seeds reach it"
 
