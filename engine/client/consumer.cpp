@@ -7,6 +7,7 @@
 
 #include "engine/base/note_client.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/protocol/records.hpp"
 
 namespace logarium::client {
 
@@ -324,6 +325,32 @@ std::optional<bool> Consumer::hidden(const protocol::Batch& batch,
   return batch.is_control() || is_aborted.value();
 }
 
+namespace {
+
+// Counts up to `room` records from `from` on. If more are left, it lowers `next` to the first one.
+std::int32_t take_records(const protocol::Batch& batch, Offset from, std::int64_t room,
+                          Offset& next) {
+  if (batch.record_count > batch.last_offset_delta) {
+    next = std::min(next, from + room);
+    return static_cast<std::int32_t>(next - from);
+  }
+  // Compaction has left gaps.
+  if (from == batch.base_offset && batch.record_count <= room) return batch.record_count;
+  std::int32_t taken = 0;
+  protocol::RecordReader reader(batch);
+  for (protocol::RecordView record; reader.next(record);) {
+    if (record.offset < from) continue;
+    if (taken == room) {
+      next = record.offset;
+      break;
+    }
+    ++taken;
+  }
+  return taken;
+}
+
+}  // namespace
+
 // Hands the records of the next batch from the position on to the application. False when the batch
 // is damaged: it is fetched again, maybe from another replica.
 bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
@@ -341,12 +368,7 @@ bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
   Offset next = batch.next_offset();
   if (next <= *p.position) return true;
   if (!*is_hidden && batch.record_count > 0) {
-    // What compaction has left of a batch is handed out whole: its offsets do not tell how much it
-    // is.
-    const bool whole = batch.record_count > batch.last_offset_delta;
-    const std::int64_t room = config_.max_poll_records - result.records;
-    if (whole && next - from > room) next = from + room;
-    result.records += whole ? static_cast<std::int32_t>(next - from) : batch.record_count;
+    result.records += take_records(batch, from, config_.max_poll_records - result.records, next);
     const PartitionRef ref{p.topic_id, p.name.partition};
     result.batches.push_back({p.name, ref, from, next, batch});
     const std::uint64_t content = c.step().hashes_records() ? batch.content() : 0;

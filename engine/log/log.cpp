@@ -158,7 +158,7 @@ void Log::close(StepContext& ctx) {
   state_ = State::kClosing;
 }
 
-void Log::erase(StepContext& ctx) {
+void Log::erase(StepContext& ctx, Duration delay) {
   const bool has_files = state_ != State::kClosed && state_ != State::kFailed;
   stop_compaction(ctx);
   readers_.end_all(events_);
@@ -183,8 +183,7 @@ void Log::erase(StepContext& ctx) {
   sync.path = parent_of(identity_.directory);
   ctx.issue(std::move(sync));
   ctx.note(note::ReplicaDeleted{identity_.partition});
-  ctx.arm(milliseconds(identity_.config->file_delete_delay_ms),
-          cookie_of(identity_.slot, What::kEraseTimer));
+  ctx.arm(delay, cookie_of(identity_.slot, What::kEraseTimer));
   segments_ = {};
   tail_.reset(log_end_, 0);
   state_ = State::kErasing;

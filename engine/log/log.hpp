@@ -77,9 +77,9 @@ class Log {
   // reads end as stale. REQUIRES: ready().
   void close(StepContext& ctx);
   // Removes the directory: renamed to "<name>.<uuid>-delete" at once, removed after
-  // file.delete.delay.ms; ends in Erased, or in Failed when it keeps its name. Emits the note
+  // the delay; ends in Erased, or in Failed when it keeps its name. Emits the note
   // ReplicaDeleted.
-  void erase(StepContext& ctx);
+  void erase(StepContext& ctx, Duration delay);
 
   void on_io(StepContext& ctx, const IoDone& done);
   void on_timer(StepContext& ctx, Cookie cookie);

@@ -15,6 +15,7 @@ bool has_work(const log::Log& log) {
 }  // namespace
 
 void Compactions::on_change(Env& env, const Partition& partition) {
+  if (!looked_) looked_ = env.now();
   if (!has_work(partition.log()) || busy(env) || env.port.step.timers().armed(timer_)) return;
   look_later(env);
 }
@@ -26,9 +27,10 @@ bool Compactions::busy(const Env& env) const {
 
 void Compactions::look_later(Env& env) {
   if (!env.setup.config->log_cleaner_enable) return;
-  timer_ = env.port.step.arm(
-      std::max(milliseconds(env.setup.config->log_cleaner_backoff_ms), milliseconds(1)),
-      cookie(What::kCompaction));
+  const Duration backoff =
+      std::max(milliseconds(env.setup.config->log_cleaner_backoff_ms), milliseconds(1));
+  const Duration waited{(env.now() - *looked_).ns % backoff.ns};
+  timer_ = env.port.step.arm(backoff - waited, cookie(What::kCompaction));
 }
 
 void Compactions::on_timer(Env& env) {
@@ -42,6 +44,7 @@ void Compactions::on_done(Env& env) {
 
 void Compactions::begin_next(Env& env) {
   const WallTime now = env.port.step.wall();
+  looked_ = env.now();
   std::optional<Slot> best;
   log::Log::Dirt dirtiest;
   bool more = false;

@@ -24,6 +24,7 @@ class Compactions {
 
   std::optional<Slot> current_;  // whose log is being compacted, unless it is gone meanwhile
   TimerHandle timer_;
+  std::optional<Instant> looked_;  // Kafka's cleaner would look every backoff from then on
 };
 
 }  // namespace logarium::replica

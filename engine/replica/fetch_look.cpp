@@ -175,10 +175,6 @@ bool examine(Env& env, Session& session, Arrival arrival, Finding& finding) {
   }
   const bool news = interest.told_high_watermark != high_watermark ||
                     interest.told_log_start != partition->log_start();
-  if (session.reader.replica && env.setup.selects_replicas() && interest.told_high_watermark &&
-      *interest.told_high_watermark < high_watermark) {
-    finding.answer_now = true;  // KIP-392: its own consumers wait for this
-  }
   return news || finding.answer_now || finding.bytes > 0 || finding.throttled || interest.revisit;
 }
 

@@ -42,6 +42,7 @@ class Fetcher {
   void add(Slot slot, PartitionRef ref) { entries_.try_emplace(slot, ref); }
   void remove(Slot slot);
   [[nodiscard]] Entry* find(Slot slot);
+  [[nodiscard]] const std::map<Slot, Entry>& entries() const { return entries_; }
   void activate(Slot slot);
   void deactivate(Slot slot);
   // Its fetch offset or log start is not what the session knows.

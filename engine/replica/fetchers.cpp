@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/java_hash.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/prefetch.hpp"
 #include "engine/base/state_visitor.hpp"
@@ -16,11 +17,12 @@ using protocol::ErrorCode;
 
 namespace {
 
-std::uint8_t fetcher_number(const Env& env, PartitionRef ref) {
-  const std::uint64_t hash = fold(mix64(ref.topic.high ^ ref.topic.low),
-                                  static_cast<std::uint64_t>(ref.partition.value()));
+// As in Kafka. With leaders in rotation, all partitions of one leader may share a fetcher.
+std::uint8_t fetcher_number(const Env& env, const Partition& partition) {
+  const std::uint32_t hash = 31 * java_hash(partition.topic().name) +
+                             static_cast<std::uint32_t>(partition.index().value());
   return static_cast<std::uint8_t>(
-      hash % static_cast<std::uint64_t>(env.setup.config->num_replica_fetchers));
+      place_of_hash(hash, static_cast<std::int32_t>(env.setup.config->num_replica_fetchers)));
 }
 
 bool counts_for_throttle(const Env& env, const Partition& partition) {
@@ -71,7 +73,7 @@ void Fetchers::follow(Env& env, Slot slot) {
   const Follower* follower = partition->follower();
   if (follower == nullptr || !follower->leader || *follower->leader == env.setup.self) return;
   if (follower->fetching == Fetching::kFenced) return;
-  const auto key = std::pair(*follower->leader, fetcher_number(env, partition->ref()));
+  const auto key = std::pair(*follower->leader, fetcher_number(env, *partition));
   const auto [at, fresh] =
       by_leader_.try_emplace(key, static_cast<std::uint32_t>(fetchers_.size()));
   if (fresh) fetchers_.emplace_back(key.first, key.second);
@@ -122,6 +124,13 @@ void Fetchers::send_due(Env& env) {
       continue;
     }
     if (stopped_ || !fetcher.may_send()) continue;
+    // The last response may have used up the rate without bringing anything for some partitions.
+    if (env.throttles.follower.limits() && env.throttles.follower.exceeded(env.now())) {
+      for (const auto& [slot, entry] : fetcher.entries()) {
+        if (entry.active && waits_for_throttle(env, env.replicas.get(slot))) back_off(env, slot);
+      }
+      if (!fetcher.may_send()) continue;
+    }
     auto request = fetcher.next_request(env);
     fetcher.sent();
     env.port.send(fetcher.peer(), std::move(request), cookie(What::kFetchReply, index),

@@ -304,15 +304,13 @@ void Fetches::wake(Env& env, Slot slot, Changes changes) {
   if ((changes & kFollowers) == 0) return;
   const bool committed_only = env.setup.rules.on(Rule::kReadBelowHighWatermark);
   const Changes for_consumers = committed_only ? kHighWatermarkMoved : kLogEndMoved;
-  // KIP-392: consumers read from followers, so these hear of a new high watermark at once.
-  const Changes for_followers =
-      env.setup.selects_replicas() ? kLogEndMoved | kHighWatermarkMoved : kLogEndMoved;
   std::vector<std::pair<SessionAt, std::uint64_t>> woken;
   woken.swap(woken_);
   for (const Watch& watch : watches_[slot]) {
     Session& session = sessions_.get(watch.session);
     const bool follower = session.reader.replica.has_value();
-    const Changes data = follower ? for_followers : for_consumers;
+    // A new high watermark ends no follower's wait, even if it has consumers (KAFKA-9952).
+    const Changes data = follower ? Changes{kLogEndMoved} : for_consumers;
     if ((changes & (follower ? kFollowers : kAnyReader | data)) == 0) continue;
     session.mark_dirty(watch.interest);
     if (follower && (changes & kIsrChanged) != 0) session.interests[watch.interest].revisit = true;

@@ -204,7 +204,8 @@ void Storage::bury(Env& env, log::Log log) {
   const Slot slot = log.identity().slot;
   auto [at, added] = graves_.emplace(slot, std::move(log));
   ENSURE(added);
-  at->second.erase(env.port.step);
+  // As in Kafka, the topic's own file.delete.delay.ms applies only to segments.
+  at->second.erase(env.port.step, milliseconds(env.setup.topic_defaults.file_delete_delay_ms));
 }
 
 bool Storage::on_grave_io(Env& env, const IoDone& done) {

@@ -66,7 +66,7 @@ constexpr std::array kExcuses = {
               "Another process has taken over a group.instance.id (KIP-345).",
               "The two processes, until the cluster has converged.",
               "scenarios/excuses/replaced-static-member.json"},
-    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G2 G3 G4 G5 G7 T5 L6",
+    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G2 G3 G4 G5 G7 G12 T5 L6",
               "The group's partition of __consumer_offsets lost records, or an operator removed "
               "them. R4 and R17 judge that.",
               "Assignments and commits of that group from before the loss.",

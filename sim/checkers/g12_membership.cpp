@@ -288,6 +288,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     for (const auto& [id, member] : group.members()) {
       if (member.reading.epoch != group.target_epoch() || member.reading.assigned == member.target)
         continue;
+      if (lacks_lost_records(kMembershipFollowed, step.state, group.id(), step.at.event, findings))
+        return;
       return tell(
           kMembershipFollowed, step, {*step.state.groups().offsets_topic(), shard}, findings,
           {fmt::format("group {} is stable, but a member lacks its target assignment", group.id()),

@@ -138,20 +138,12 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     return last;
   }
 
-  // A compacted log that loses its end may keep a member's assignment without its subscription
-  // (KIP-848). The next rebalance replaces that assignment.
-  static bool lost_subscriptions(const Case& c, Findings& findings) {
-    return forgotten(c.state, c.told, c.told.completed.event) == Excuse::kLostGroupState &&
-           findings.excuse(kWholeAssignment, Excuse::kLostGroupState,
-                           scope_of(c.state, c.told, c.at.event));
-  }
-
   void check(const Case& c, std::vector<Member>& members, Findings& findings) const {
     std::map<TopicPartition, std::string> owners;
     for (Member& member : members) {
       for (const auto& topic : member.assigned) {
         if (!std::binary_search(member.topics.begin(), member.topics.end(), topic.topic)) {
-          if (lost_subscriptions(c, findings)) return;
+          if (lacks_lost_records(property(), c.state, c.group.group, c.at.event, findings)) return;
           tell_group(c, findings,
                      "a member has partitions of a topic that it does not subscribe to",
                      "partitions of its subscribed topics", topic.topic + " for " + member.id);

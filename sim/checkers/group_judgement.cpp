@@ -208,4 +208,12 @@ std::vector<Coordinated> coordinated(const ClusterState& state, const world::Wor
   return out;
 }
 
+bool lacks_lost_records(const Property& property, const ClusterState& state,
+                        const std::string& group, std::uint64_t event, Findings& findings) {
+  const GroupState* told = state.groups().find(group_ref(group));
+  return told != nullptr &&
+         forgotten(state, *told, told->completed.event) == Excuse::kLostGroupState &&
+         findings.excuse(property, Excuse::kLostGroupState, scope_of(state, *told, event));
+}
+
 }  // namespace logarium::checkers

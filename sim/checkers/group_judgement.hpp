@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "engine/base/note_client.hpp"
@@ -84,5 +85,11 @@ struct Coordinated {
 };
 [[nodiscard]] std::vector<Coordinated> coordinated(const ClusterState& state,
                                                    const world::World& world);
+
+// A compacted log that loses its end may keep only some of a KIP-848 member's records. That excuses
+// the property until the group's next rebalance replaces them.
+[[nodiscard]] bool lacks_lost_records(const Property& property, const ClusterState& state,
+                                      const std::string& group, std::uint64_t event,
+                                      Findings& findings);
 
 }  // namespace logarium::checkers

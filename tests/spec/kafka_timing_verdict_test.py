@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Retention, throttles and producer ids take effect when they do in Kafka. Finds the program in
-$LOGARIUM."""
+"""Retention, throttles, fetches and deletions take effect when they do in Kafka. Finds the program
+in $LOGARIUM."""
 
 import json
 import unittest
@@ -44,6 +44,73 @@ class Throttle(Case):
 
     def test_one_above_it_does_not(self):
         self.assertEqual(self.moved('2MiB/s')['availability']['without_writes'], [])
+
+    def test_many_partitions_do_not_exceed_it(self):
+        """A new disk gets 150 MB at 2 MB a second, after a first fetch of at most 10 MiB."""
+        result = run(topics=[{'name': 't', 'partitions': 300}], phases=[{'chaos': '150s'}],
+                     clients=[producer(rate='300/s', records=1500, keys={'uniform': [0, 99_999]},
+                                       **{'value size': '100KB'})],
+                     faults=[{'at': '8s', 'throttle replication': {'topic': 't', 'limit': '2MB/s'}},
+                             {'at': '10s', 'wipe': 'broker(3)', 'for': '15s'}])
+        joins = [one['time_s'] for one in result['timeline'] if 'joins the ISR' in one['what']]
+        self.assertGreater(max(joins) - result['ready_s'] - 25, 60)
+
+
+class Followers(Case):
+    def test_they_learn_the_high_watermark_with_their_next_response(self):
+        """On Apache Kafka 4.4.0 the median is 540 ms."""
+        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+        for rack, wait_ms, expected_ms in ('b', 500, 500), ('b', 200, 200), ('a', 500, 0):
+            config = {'replica.selector.class': selector, 'replica.fetch.wait.max.ms': wait_ms}
+            result = run(cluster={'racks': list('abc'), 'config': config},
+                         topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                         clients=[producer(rate='1/s'),
+                                  {'consumer': {'assign': 't', 'config': {'client.rack': rack}}}])
+            self.assertAlmostEqual(result['counts']['median end-to-end latency'], expected_ms,
+                                   delta=50)
+
+    def test_partitions_of_one_leader_may_share_a_fetcher(self):
+        def p99_ms(fetchers):
+            return run(
+                cluster={'config': {'num.replica.fetchers': fetchers}}, phases=[{'chaos': '20s'}],
+                network={'links': [{'from': 'brokers', 'to': 'brokers', 'latency': '20ms'}]},
+                topics=[{'name': 't', 'assignment': [[1, 2, 3], [2, 3, 1], [3, 1, 2]] * 6}],
+                clients=[producer(count=12, rate='600/s', keys={'uniform': [0, 9999]},
+                                  config={'batch.size': 200_000}, **{'value size': '10KB'})],
+            )['counts']['p99 write latency']
+        self.assertAlmostEqual(p99_ms(3) / p99_ms(1), 1, delta=0.2)
+        self.assertLess(p99_ms(2), p99_ms(1) / 2)
+
+
+class Deletion(Case):
+    def test_a_deleted_topic_frees_its_space_after_the_brokers_delay(self):
+        def outage_s(brokers, topic):
+            large = {'value size': '10KB'}
+            return run(cluster={'config': brokers}, disk={'capacity': '100MB'}, duration='90s',
+                       topics=[{'name': 'old', 'config': topic}, {'name': 't'}],
+                       clients=[producer('old', rate='500/s', records=7000, **large),
+                                producer(start='20s', **large)],
+                       faults=[{'at': '30s', 'delete topic': 'old'}],
+                       )['counts']['seconds without writes in t']
+        self.assertGreater(outage_s({}, {'file.delete.delay.ms': 0}), 10)
+        self.assertEqual(outage_s({'log.segment.delete.delay.ms': 0}, {}), 0)
+
+
+class Polls(Case):
+    def test_a_compacted_batch_is_split_by_max_poll_records(self):
+        """Ten records take 2 s, and a batch has up to 100."""
+        result = run(
+            cluster={'config': {'log.cleaner.backoff.ms': 1000}}, duration='400s',
+            topics=[{'name': 't', 'config': {'cleanup.policy': 'compact', 'segment.ms': 5000,
+                                             'min.cleanable.dirty.ratio': '0.01'}}],
+            clients=[producer(rate='50/s', records=1000, keys={'uniform': [0, 999]},
+                              config={'linger.ms': 2000}),
+                     member(start='60s', processing={'per record': '200ms'},
+                            config={'max.poll.records': 10, 'max.poll.interval.ms': 5000})])
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertEqual([result['counts'][one] for one in ('rebalances', 'delivered twice')],
+                         [1, 0])
+        self.assertLess(result['counts']['consumed'], 800)
 
 
 class ProducerIds(Case):

@@ -71,6 +71,14 @@ def output(*arguments):
 
 
 class Compaction(Case):
+    def test_a_member_may_keep_only_some_of_its_records(self):
+        case = json.loads((SCENARIOS / 'regression/assignment-without-subscription.json').read_text())
+        case['expect'] = {'verdict': 'pass or explained loss'}
+        done = call(['sweep'], case, '--seeds', '1..200', '--json')
+        self.assertEqual(done.returncode, 0, done.stdout)
+        g12, = [one for one in json.loads(done.stdout)['properties'] if one['id'] == 'G12']
+        self.assertGreater(g12['excuses']['lost-group-state'], 0)
+
     def test_diverged_logs_name_the_replica_that_copied_a_compacted_log(self):
         self.assertIn('broker-4 copied a compacted log',
                       output('run', SCENARIOS / 'loss/epoch-lost-to-compaction.json'))

@@ -30,7 +30,9 @@ void append_pairs(LogHost& host, int n, LeaderEpoch epoch) {
 }
 
 void erase_log(LogHost& host) {
-  host.step([&](StepContext& ctx) { host->erase(ctx); });
+  host.step([&](StepContext& ctx) {
+    host->erase(ctx, milliseconds(host->identity().config->file_delete_delay_ms));
+  });
   host.settle();
 }
 

@@ -343,7 +343,9 @@ TEST_CASE("erasing renames the directory at once and removes it later") {
   LogHost host;
   host.create();
   append_many(host, 3);
-  host.step([&](StepContext& ctx) { host->erase(ctx); });
+  host.step([&](StepContext& ctx) {
+    host->erase(ctx, milliseconds(host->identity().config->file_delete_delay_ms));
+  });
   host.settle();
   CHECK_FALSE(host.disk().has("t-0/00000000000000000000.log"));
   CHECK_FALSE(host.disk().paths().empty());
