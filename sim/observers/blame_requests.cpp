@@ -25,6 +25,13 @@ bool is_consequence(Why why) {
   return std::ranges::count(kConsequences, why) > 0;
 }
 
+// It gives these errors because nobody replicates what it writes.
+bool may_come_from_former_leader(const Cause& cause) {
+  return cause.why == Why::kRefused &&
+         (cause.error == protocol::ErrorCode::kNotEnoughReplicas ||
+          cause.error == protocol::ErrorCode::kConcurrentTransactions);
+}
+
 }  // namespace
 
 // No record that the producer sends is larger than its max.request.size.
@@ -152,10 +159,7 @@ Cause Blame::follow(const Request& request) const {
   const Cause cause = or_setback(request.client, at_client(request, broker));
   if (auto impatient = is_consequence(cause.why) ? gives_up_early(request) : std::nullopt)
     return *impatient;
-  // A former leader gives these errors because nobody replicates what it writes.
-  if (cause.why != Why::kRefused || (cause.error != protocol::ErrorCode::kNotEnoughReplicas &&
-                                     cause.error != protocol::ErrorCode::kConcurrentTransactions))
-    return cause;
+  if (!may_come_from_former_leader(cause)) return cause;
   return with_cut(cause, stale_broker(request.client, partition, blocker.node));
 }
 

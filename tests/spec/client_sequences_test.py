@@ -89,7 +89,8 @@ class Consumers(unittest.TestCase):
     def test_an_idle_preferred_replica_expires(self):
         selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
         near = member(name='a', config={'client.rack': 'b', 'metadata.max.age.ms': 60000})
-        self.stalls(10, 30, [T], [writer(), near],
+        # The follower never learns that the last record before the cut is committed.
+        self.stalls(55, 60, [T], [writer(), near],
                     [{'at': '5s', 'cut': {'from': 'broker(2)', 'to': 'broker(1)'}}], 150,
                     racks=['a', 'b', 'c'], config={'replica.selector.class': selector})
 

@@ -30,7 +30,7 @@ class Racks(Case):
 
     def test_the_request_timeout_is_named_if_the_lost_follower_was_the_coordinator_too(self):
         result = with_fault({'for': '60s', 'power loss': 'rack(b)'}, [2, 1, 3], SELECTOR)
-        self.wait(result, 'without_reads', 20, 26, 'no response', 'request.timeout.ms')
+        self.wait(result, 'without_reads', 29, 31, 'no response', 'request.timeout.ms')
 
 
 if __name__ == '__main__':

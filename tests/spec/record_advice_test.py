@@ -159,7 +159,7 @@ class Removals(Case):
         earliest, latest = (
             run(cluster={'config': QUICK_RETENTION | {'log.cleaner.backoff.ms': '1s'}},
                 topics=[{'name': 't', 'config': config}], duration='170s',
-                clients=[producer(rate='10/s', keys={'uniform': [0, 9]}),
+                clients=[producer(rate='10/s', keys={'uniform': [0, 9]}, start='4s'),
                          member(**{'from': start})],
                 faults=[*AWAY, {'at': '25s', 'delete records': 't-0'}])
             for start in ('earliest', 'latest'))

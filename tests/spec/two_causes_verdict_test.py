@@ -206,7 +206,7 @@ class AbandonedTransactions(Case):
         selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
         state = {'name': '__transaction_state', 'assignment': [[2]],
                  'config': {'min.insync.replicas': 1}}
-        bank = {'topic': 't', 'pause': '1s', 'producer config': {'transaction.timeout.ms': 5000}}
+        bank = {'topic': 't', 'pause': '800ms', 'producer config': {'transaction.timeout.ms': 5000}}
         near = {**COMMITTED, 'client.rack': 'c', 'metadata.max.age.ms': 50_000}
         result = run(cluster={'racks': ['a', 'b', 'c'],
                               'config': {'replica.selector.class': selector,

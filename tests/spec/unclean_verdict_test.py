@@ -76,7 +76,7 @@ class Compaction(Case):
         case['expect'] = {'verdict': 'pass or explained loss'}
         done = call(['sweep'], case, '--seeds', '1..200', '--json')
         self.assertEqual(done.returncode, 0, done.stdout)
-        g12, = [one for one in json.loads(done.stdout)['properties'] if one['id'] == 'G12']
+        g12 = json.loads(done.stdout)['properties']['G12']
         self.assertGreater(g12['excuses']['lost-group-state'], 0)
 
     def test_diverged_logs_name_the_replica_that_copied_a_compacted_log(self):

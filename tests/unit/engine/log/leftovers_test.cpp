@@ -17,6 +17,7 @@ log::Config tiny_segments() {
   log::Config config;
   config.segment_bytes = 500;
   config.index_interval_bytes = 100;
+  config.producer_id_expiration_ms = INT64_MAX;  // the batches have timestamps of 1970
   return config;
 }
 

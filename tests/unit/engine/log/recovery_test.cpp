@@ -21,6 +21,7 @@ log::Config small_segments() {
   config.segment_bytes = 900;
   config.index_interval_bytes = 200;
   config.tail_bytes = 300;
+  config.producer_id_expiration_ms = INT64_MAX;  // the batches have timestamps of 1970
   return config;
 }
 

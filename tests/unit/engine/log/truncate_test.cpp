@@ -16,6 +16,7 @@ log::Config config_of(std::int64_t tail, std::int64_t segment) {
   config.segment_bytes = segment;
   config.index_interval_bytes = 200;
   config.tail_bytes = tail;
+  config.producer_id_expiration_ms = INT64_MAX;  // the batches have timestamps of 1970
   return config;
 }
 

@@ -407,7 +407,9 @@ TEST_CASE("a consumer is sent to the replica in its rack, which serves up to its
   c.run_ms(5);
   CHECK(c.fetched(asked).preferred_read_replica >= 2);
   CHECK(c.fetched(asked).records->empty());
-  CHECK(c.hw(3) == 3);  // with a selector followers hear of the high watermark at once
+  CHECK(c.hw(3) == 0);  // it learns that when its fetch has waited for replica.fetch.wait.max.ms
+  c.run_ms(500);
+  CHECK(c.hw(3) == 3);
   const auto read = c.fetch(3, 0, "west");
   c.run_ms(5);
   CHECK(text_of(*c.fetched(read).records) == "abc");
