@@ -159,7 +159,7 @@ class RecordAdviser {
   // Whether the disks would have filled without the files that retention had deleted already.
   void add_deleted_files() {
     const auto& full = run_.retention().full_disk;
-    if (!full || full->deleted_share < full->kNotableShare ||
+    if (!full || full->deleted_share < RetentionClues::FullDisk::kNotableShare ||
         outcome_.impact.unacknowledged.empty())
       return;
     const std::string name = "file.delete.delay.ms";

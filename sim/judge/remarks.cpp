@@ -177,10 +177,10 @@ void add_full_disk(Outcome& outcome, const Run& run) {
   const auto& full = run.retention().full_disk;
   if (!full) return;
   std::vector<std::string> parts;
-  if (full->deleted_share >= full->kNotableShare)
+  if (full->deleted_share >= RetentionClues::FullDisk::kNotableShare)
     parts.push_back(fmt::format("{} % were deleted files that wait for file.delete.delay.ms",
                                 full->deleted_share));
-  if (full->topic_share >= full->kNotableShare)
+  if (full->topic_share >= RetentionClues::FullDisk::kNotableShare)
     parts.push_back(fmt::format(
         "{} % belonged to topic {}{}", full->topic_share, full->topic,
         full->future

@@ -200,8 +200,7 @@ void Unread::add_to(run::Evidence& evidence,
       "them while the application did not poll, or the application keeps failing on one of them");
   add(queued,
       "{} committed records of {} up to {} s after it had fetched them; they may have waited in "
-      "its "
-      "client while the application processed earlier ones");
+      "its client while the application processed earlier ones");
   add(abandoned,
       "{} is gone, and records of {} have waited for {} s; it may have crashed, or finished");
   add(handovers, "{} was gone, and records of {} waited for {} s for a consumer with its group id");

@@ -57,7 +57,7 @@ class Tombstones(Case):
     def missed(self, leave, retention='2s'):
         config = {'segment.ms': '1s', 'cleanup.policy': 'compact', 'delete.retention.ms': retention,
                   'min.cleanable.dirty.ratio': 0.01}
-        writer = producer(rate='10/s', records=340, keys={'uniform': [0, 99]}, tombstones='30%')
+        writer = producer(rate='10/s', records=300, keys={'uniform': [0, 99]}, tombstones='30%')
         return run(cluster=CLUSTER, topics=[{'name': 't', 'config': config}], faults=[leave],
                    clients=[writer, member()])['counts']['missed deletions']
 
