@@ -530,8 +530,13 @@ bool Impact::has_slow_read() const {
   if (longest_read.empty()) return false;
   const Wait& wait = longest_read.front();
   const auto is_part = [&wait](const Wait& stall) { return stall.total * 2 >= wait.total; };
-  const Why why = wait.reasons.front().cause.why;
-  return (why == Why::kBusy || row_of(why).time != WhyRow::Time::kNoWait) &&
+  const auto counts = [](const Reason& one) {
+    return one.cause.why == Why::kBusy || row_of(one.cause.why).time != WhyRow::Time::kNoWait;
+  };
+  Duration counted;
+  for (const Reason& one : wait.reasons)
+    counted = counted + (counts(one) ? one.lasted : Duration{});
+  return (counts(wait.reasons.front()) || counted * 2 >= wait.total) &&
          std::ranges::none_of(unreadable, is_part);
 }
 

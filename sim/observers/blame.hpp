@@ -329,6 +329,9 @@ class Blame {
   [[nodiscard]] Cause of_takeover(const history::Reader& reader, NodeIndex owner,
                                   const PartitionState& partition) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
+  [[nodiscard]] std::optional<Cause> late_high_watermark(const PartitionState& partition,
+                                                         const checkers::ReplicaState& follower,
+                                                         Offset next) const;
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> late_polls_in(const std::string& group) const;

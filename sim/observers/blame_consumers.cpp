@@ -312,6 +312,22 @@ Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
   return in_step(of_coordinator(request, group), Cause::Step::kJoin);
 }
 
+// A healthy follower has the committed record, and its leader holds its fetch.
+std::optional<Cause> Blame::late_high_watermark(const PartitionState& partition,
+                                                const checkers::ReplicaState& follower,
+                                                Offset next) const {
+  const std::optional<NodeIndex> leader = leader_of(partition);
+  const std::int64_t wait_ms = config_of(follower.node).replica_fetch_wait_max_ms;
+  if (!leader || !runs(*leader) || !partition.current(follower) ||
+      follower.log_end < partition.ghost_end || follower.high_watermark > next ||
+      partition.ghost_end <= next || obstacle(follower.node, *leader) != world::Obstacle::kNone ||
+      failing_fetches(*leader, follower.node) ||
+      scene_.world.now() - follower.written > milliseconds(wait_ms) + kUnusual)
+    return std::nullopt;
+  return Cause{Why::kLateHighWatermark, follower.node,
+               shorter("replica.fetch.wait.max.ms", Advice::Scope::kBroker, wait_ms, 500)};
+}
+
 Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   const PartitionState& partition = *request.partition;
   const Offset next = history_.reading(id, partition.ref)->next;
@@ -328,6 +344,8 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     // It serves the reader as a leader would.
     const bool fails = request.blocker.error != ErrorCode::kNone;
     cause = fails ? or_setback(request.client, at_client(request, asked->node)) : Cause{};
+  } else if (auto late = follows ? late_high_watermark(partition, *asked, next) : std::nullopt) {
+    return *late;
   } else if (cause.why == Why::kFormerLeader) {
     // Such a broker answers each fetch, with nothing.
     if (follows) cause = {Why::kLaggingReplica, cause.node};

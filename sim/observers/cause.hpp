@@ -129,6 +129,7 @@ enum class Why : std::uint8_t {
   kRequestsTimeOut,
   kMissedMarker,
   kThrottledFollower,
+  kLateHighWatermark,
 };
 
 struct WhyRow {

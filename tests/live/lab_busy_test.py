@@ -48,7 +48,8 @@ def test_pause_after_a_fetch(how):
         has(verdict, as_expected=how == 'commits')
         same(verdict['verdict'] == 'inconclusive', how == 'silent')
         same(MAYBE_BUSY in verdict['report'], how == 'silent')
-        same('the client sends no fetch' in verdict['report'], how in ('one record', 'never resumes'))
+        same('the client sends no fetch' in verdict['report'],
+             how in ('one record', 'never resumes'))
         says(verdict_on(lab, {UNREAD: '3s'})['report'], 'expected at most')
 
 

@@ -5,7 +5,9 @@ in $LOGARIUM."""
 import json
 import unittest
 
-from verdict_test import SCENARIOS, Case, member, producer, run
+from verdict_test import SCENARIOS, Case, call, member, producer, run
+
+SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
 
 class Retention(Case):
@@ -15,7 +17,8 @@ class Retention(Case):
                                          'segment.ms': 10_000}}
         return run(cluster={'config': config}, topics=[topic], phases=[{'chaos': '180s'}],
                    clients=[producer(rate='20/s', keys={'uniform': [0, 10**6]}), member()],
-                   faults=[{'at': '40s', 'for': '100s', 'crash': 'members(g)'}])['counts']['skipped']
+                   faults=[{'at': '40s', 'for': '100s', 'crash': 'members(g)'}],
+                   )['counts']['skipped']
 
     def test_the_cleaner_applies_that_of_a_compacted_topic(self):
         self.assertAlmostEqual(self.skipped('compact,delete'), 1200, delta=300)
@@ -59,15 +62,24 @@ class Throttle(Case):
 class Followers(Case):
     def test_they_learn_the_high_watermark_with_their_next_response(self):
         """On Apache Kafka 4.4.0 the median is 540 ms."""
-        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
         for rack, wait_ms, expected_ms in ('b', 500, 500), ('b', 200, 200), ('a', 500, 0):
-            config = {'replica.selector.class': selector, 'replica.fetch.wait.max.ms': wait_ms}
+            config = {'replica.selector.class': SELECTOR, 'replica.fetch.wait.max.ms': wait_ms}
             result = run(cluster={'racks': list('abc'), 'config': config},
                          topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
                          clients=[producer(rate='1/s'),
                                   {'consumer': {'assign': 't', 'config': {'client.rack': rack}}}])
             self.assertAlmostEqual(result['counts']['median end-to-end latency'], expected_ms,
                                    delta=50)
+
+    def test_a_long_wait_of_their_fetch_is_named(self):
+        config = {'replica.selector.class': SELECTOR, 'replica.fetch.wait.max.ms': 10_000}
+        result = run('--explain', cluster={'racks': list('abc'), 'config': config},
+                     topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], phases=[{'chaos': '50s'}],
+                     clients=[producer(rate='2/m', records=2),
+                              {'consumer': {'assign': 't', 'config': {'client.rack': 'c'}}}])
+        self.wait(result, 'without_reads', 9, 21, 'replica fetch wait', 'replica.fetch.wait.max.ms')
+        tried, = result['experiments']
+        self.assertLess(tried['after_s'], tried['before_s'] / 4)
 
     def test_partitions_of_one_leader_may_share_a_fetcher(self):
         def p99_ms(fetchers):
@@ -112,6 +124,14 @@ class Polls(Case):
                          [1, 0])
         self.assertLess(result['counts']['consumed'], 800)
 
+    def test_slow_commits_show_beside_the_first_rebalance(self):
+        """Ten polls wait 400 ms each for their commit, after a delay of 3 s."""
+        late = {'from': 'clients', 'api': 'OffsetCommit', 'messages': 'request', 'by': '400ms'}
+        reader = member(start='10s', commit='after processing', config={'max.poll.records': 10})
+        done = call(['run'], {'clients': [producer(records=100), reader],
+                              'faults': [{'at': '5s', 'latency': late}]})
+        self.assertRegex(done.stdout, r'one record was unread by g for [67]\.\d s')
+
 
 class ProducerIds(Case):
     def stored_twice(self, expiration_ms):
@@ -121,7 +141,8 @@ class ProducerIds(Case):
                    clients=[producer(rate='20/s',
                                      config={'max.in.flight.requests.per.connection': 1})],
                    faults=[{'at': '5s', 'filter': lost},
-                           {'at': '6s', 'for': '45s', 'stop': 'broker(1)'}])['counts']['stored twice']
+                           {'at': '6s', 'for': '45s', 'stop': 'broker(1)'}],
+                   )['counts']['stored twice']
 
     def test_a_restart_drops_those_that_have_expired(self):
         self.assertEqual(self.stored_twice(30_000), 1)

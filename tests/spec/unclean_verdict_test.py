@@ -72,7 +72,8 @@ def output(*arguments):
 
 class Compaction(Case):
     def test_a_member_may_keep_only_some_of_its_records(self):
-        case = json.loads((SCENARIOS / 'regression/assignment-without-subscription.json').read_text())
+        path = SCENARIOS / 'regression/assignment-without-subscription.json'
+        case = json.loads(path.read_text())
         case['expect'] = {'verdict': 'pass or explained loss'}
         done = call(['sweep'], case, '--seeds', '1..200', '--json')
         self.assertEqual(done.returncode, 0, done.stdout)
