@@ -382,9 +382,8 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     if (auto trouble = unwritable(&partition)) return *trouble;
   }
   if (cause.why != Why::kUnknown) return cause;
-  if (request.blocker.kind != client::Blocker::Kind::kResponse) {
+  if (request.blocker.kind != client::Blocker::Kind::kResponse)
     return {config == nullptr ? Why::kNoFetch : Why::kUnknown};
-  }
   // It has too little data, or the fetch is for other partitions and the next one waits behind it.
   const bool tuned =
       config != nullptr && (config->fetch_min_bytes > 1 || config->fetch_max_wait_ms >= 1000);
