@@ -162,7 +162,11 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   for (const Fetched& one : fetched_) {
     const bool ahead = one.from == p.session && p.last_error == ErrorCode::kNone;
     if (p.state == State::kFetching && (one.slot == *slot || ahead))
-      return {.kind = Blocker::Kind::kPoll, .node = one.from};
+      return {.kind = Blocker::Kind::kPoll,
+              .node = one.from,
+              .deferred = waiting_ && waiting_->blocked_until
+                              ? Blocker::Deferred::kPollForCoordinator
+                              : Blocker::Deferred::kNo};
   }
   const PartitionInfo* info = view.metadata.find(p.name.topic, p.name.partition);
   Blocker out{.kind = Blocker::Kind::kMetadata};
@@ -175,6 +179,8 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   } else if (info != nullptr && info->leader) {
     out = Blocker::on(view.outbound, {*info->leader}, view.now);
   }
+  if ((p.state == State::kReset || p.state == State::kValidate) && !p.asking)
+    out.deferred = defers_positions();
   add_error(out, p.last_error);
   if (p.retry_at > view.now && out.kind == Blocker::Kind::kNothing) {
     out.kind = Blocker::Kind::kRetryBackoff;

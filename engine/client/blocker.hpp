@@ -28,6 +28,13 @@ struct Blocker {
     kPosition,    // it has no valid offset, and no auto.offset.reset to find one
   };
   enum class Role : std::uint8_t { kLeader, kGroupCoordinator, kTransactionCoordinator };
+  // What a classic member puts off, and for what. The other fields are then about the partition.
+  enum class Deferred : std::uint8_t {
+    kNo,
+    kPositionForRebalance,
+    kPositionForCoordinator,
+    kPollForCoordinator,
+  };
 
   Kind kind = Kind::kNothing;
   Role role = Role::kLeader;  // of the broker that it needs
@@ -56,6 +63,7 @@ struct Blocker {
   bool commits_first = false;        // a rebalance waits for its offset commit
   bool closes = false;               // a consumer that was told to stop waits for its last commit
   bool all_acks = false;             // the unanswered Produce of a real client has acks=all
+  Deferred deferred = Deferred::kNo;
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

@@ -29,6 +29,7 @@ rpc::OutboundOptions outbound_options(const ClientConfig& config, const ClientSe
                                       milliseconds(config.socket_connection_setup_timeout_max_ms)};
   options.handshake_timeout_max = milliseconds(config.request_timeout_ms);
   options.first_handshake_timeout = setup.first_handshake_timeout;
+  options.models_tls = setup.models_tls;
   options.reports_changes = true;
   options.logins = {setup.login, setup.login};
   return options;

@@ -34,6 +34,7 @@ struct ClientSetup final : NodeSetup {
   std::optional<ProducerConfig> producer;
   std::shared_ptr<const security::Login> login;     // null: no SASL
   std::optional<Duration> first_handshake_timeout;  // see rpc::OutboundOptions
+  bool models_tls = false;                          // likewise
 
   // Of its producer, alone or beside a consumer; null without one.
   [[nodiscard]] const ProducerConfig* producer_config() const {

@@ -111,6 +111,7 @@ std::uint64_t CommitResult::hash() const { return mix64(static_cast<std::uint64_
 std::uint64_t Poll::hash() const {
   Digest d = start(kind);
   d.add(wait.ns);
+  d.add(timeout.ns);
   return d.value();
 }
 

@@ -180,7 +180,9 @@ struct CommitResult final : CommandResult {
 // ConsumerRebalanceListener, whose calls happen inside poll).
 struct Poll final : ClientCommand {
   Poll() : ClientCommand(CommandKind::kPoll) {}
+  // It stands for as many of Java's polls, each with `timeout`, as fit into `wait`.
   Duration wait = seconds(5);
+  Duration timeout = milliseconds(100);
   [[nodiscard]] std::uint64_t hash() const override;
 };
 

@@ -216,9 +216,12 @@ void Consumer::poll(Context& c, CommandId id, const Poll& call) {
   if (waiting_) {
     c.step().act(Answer{waiting_->id, std::make_shared<PollResult>()});
   }
-  waiting_ = Waiting{id, c.now() + call.wait};
+  waiting_ = Waiting{id, c.now() + call.wait, c.now(), call.timeout};
   ++polls_;
-  if (group_) drop_given_up(c);
+  if (group_) {
+    drop_given_up(c);
+    read_join_response(c);
+  }
   run(c);
 }
 
@@ -284,7 +287,8 @@ void Consumer::answer_poll(Context& c) {
     return;
   }
   const bool nothing = errors_.empty() && (fetched_.empty() || holds_back());
-  if (nothing && waiting_->deadline > c.now()) return;
+  if (nothing) waiting_->blocked_until.reset();
+  if (nothing ? waiting_->deadline > c.now() : errors_.empty() && blocks_poll(c)) return;
   auto result = std::make_shared<PollResult>();
   result->errors = std::move(errors_);
   errors_.clear();
@@ -296,6 +300,19 @@ void Consumer::answer_poll(Context& c) {
   if (group_ && !result->batches.empty()) result->group = group_->last_place;
   c.step().act(Answer{waiting_->id, std::move(result)});
   waiting_.reset();
+}
+
+// A classic member without a coordinator spends each poll's whole timeout on looking for one, and
+// returns records only then.
+bool Consumer::blocks_poll(Context& c) {
+  Waiting& poll = *waiting_;
+  const bool looks = classic_member() != nullptr && poll.timeout.ns > 0 &&
+                     (!group_->link.known() || group_->link.backs_off(c));
+  if (looks && !poll.blocked_until)
+    poll.blocked_until =
+        poll.began + poll.timeout * ((c.now() - poll.began).ns / poll.timeout.ns + 1);
+  if (!looks || *poll.blocked_until <= c.now()) poll.blocked_until.reset();
+  return poll.blocked_until.has_value();
 }
 
 // Up to max.poll.records in the order in which they were fetched.
@@ -387,7 +404,7 @@ bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
 
 void Consumer::arm_timer(Context& c) {
   Instant when = kNever;
-  if (waiting_) when = std::min(when, waiting_->deadline);
+  if (waiting_) when = waiting_->blocked_until.value_or(waiting_->deadline);
   for (const std::uint32_t slot : unsettled_) {
     const Partition& p = partitions_[slot];
     if (!p.asking && p.retry_at > c.now()) when = std::min(when, p.retry_at);

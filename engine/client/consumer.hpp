@@ -134,6 +134,9 @@ class Consumer {
   struct Waiting {
     CommandId id;
     Instant deadline;
+    Instant began;
+    Duration timeout;
+    std::optional<Instant> blocked_until = {};  // see blocks_poll()
     void describe(StateVisitor& v) const;
   };
 
@@ -146,6 +149,7 @@ class Consumer {
   std::optional<std::uint32_t> find(PartitionRef partition) const;
   void learn_topic(Context& c, std::uint32_t slot);
   void answer_poll(Context& c);
+  bool blocks_poll(Context& c);
   void take_fetched(Context& c, PollResult& result);
   bool take_batch(Context& c, Fetched& fetched, PollResult& result);
   // Whether the application is not to see the batch; empty when the batch is damaged.
@@ -198,6 +202,10 @@ class Consumer {
   void leave_group(Context& c, std::string_view reason);
   void match_topics(Context& c);
   void group_answered(Context& c, const rpc::Reply& reply);
+  void read_join_response(Context& c);
+  // Null unless it has subscribed, with the classic protocol.
+  [[nodiscard]] const Membership* classic_member() const;
+  [[nodiscard]] Blocker::Deferred defers_positions() const;
   [[nodiscard]] Instant group_deadline(Instant now) const;
   [[nodiscard]] std::shared_ptr<const PollResult> take_changes();
   void remember_place();

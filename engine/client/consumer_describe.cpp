@@ -61,6 +61,7 @@ void Consumer::Question::describe(StateVisitor& v) const {
 void Consumer::Waiting::describe(StateVisitor& v) const {
   visit(v, "command", id);
   visit(v, "deadline", deadline);
+  if (blocked_until) visit(v, "blocked until", blocked_until);
 }
 
 void Consumer::describe(StateVisitor& v) const {
@@ -84,6 +85,7 @@ void GroupSide::describe(StateVisitor& v) const {
   visit(v, "member", member());
   visit(v, "commits", commits);
   if (pattern) visit(v, "pattern", pattern->text());
+  if (unread_join) visit(v, "unread join", unread_join->cookie.value);
   visit(v, "preparation", preparation);
   visit(v, "changes", changes.size());
   visit(v, "given up", given_up.size());

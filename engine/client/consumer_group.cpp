@@ -141,6 +141,7 @@ void Consumer::commit(Context& c, CommandId id, const Commit& call) {
     }
   }
   group_->commits.add(Purpose::kApplication, id, std::move(offsets), deadline);
+  read_join_response(c);
   run(c);
 }
 
@@ -148,6 +149,7 @@ void Consumer::close(Context& c, Duration within) {
   if (!group_) return;
   GroupSide& g = *group_;
   g.closing = GroupSide::Closing::kCommitting;
+  read_join_response(c);
   if (config_.enable_auto_commit) {
     // Who does not poll may still work on what the last poll gave.
     const auto dealt_with = consumed(waiting_ ? Consumed::kGiven : Consumed::kDealtWith);
@@ -205,9 +207,34 @@ void Consumer::group_answered(Context& c, const rpc::Reply& reply) {
     g.link.on_reply(c, reply);
   } else if (reply.cookie.what == g.cookies.commit) {
     g.commits.on_reply(c, g.link, g.member(), reply);
+  } else if (reply.cookie.what == g.cookies.member.join && !waiting_ &&
+             !g.commits.has(Purpose::kApplication) && g.closing == GroupSide::Closing::kNo) {
+    read_join_response(c);  // of an earlier attempt
+    g.unread_join = reply;
   } else {
     g.member().on_reply(c, g.link, reply);
   }
+}
+
+// Java's heartbeat thread rests during a join, so only the application's calls read the response.
+// Until then a cooperative member, which goes on processing, sends no SyncGroup and no heartbeat.
+void Consumer::read_join_response(Context& c) {
+  GroupSide& g = *group_;
+  if (const auto reply = std::exchange(g.unread_join, std::nullopt))
+    g.member().on_reply(c, g.link, *reply);
+}
+
+const Membership* Consumer::classic_member() const {
+  const auto* classic = group_ ? std::get_if<Membership>(&group_->place) : nullptr;
+  return classic != nullptr && classic->subscribed() ? classic : nullptr;
+}
+
+// Java's poll gets to resets and validations only when it has nothing left to do for the group.
+Blocker::Deferred Consumer::defers_positions() const {
+  const Membership* member = classic_member();
+  if (member == nullptr) return Blocker::Deferred::kNo;
+  if (!group_->link.known()) return Blocker::Deferred::kPositionForCoordinator;
+  return member->rebalances() ? Blocker::Deferred::kPositionForRebalance : Blocker::Deferred::kNo;
 }
 
 Instant Consumer::group_deadline(Instant now) const {

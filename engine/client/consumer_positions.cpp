@@ -172,7 +172,7 @@ void Consumer::settle_positions(Context& c) {
       continue;
     }
     still.push_back(slot);
-    if (p.asking || paused) continue;
+    if (p.asking || paused || defers_positions() != Blocker::Deferred::kNo) continue;
     if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted) {
       // Offsets belong to a topic's id, not to its name.
       if (p.topic_id.is_zero()) {

@@ -43,6 +43,9 @@ struct GroupSide {
 
   std::optional<TopicPattern> pattern;  // that decides what the member subscribes to
 
+  // The response to a JoinGroup that came while the application was busy.
+  std::optional<rpc::Reply> unread_join;
+
   // Before the member joins the next generation, or takes over a new assignment (KIP-848):
   //   kReading -> kCommitting (enable.auto.commit) -> kReady, when partitions are given up
   enum class Preparation : std::uint8_t { kReading, kCommitting, kReady };

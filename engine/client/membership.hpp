@@ -43,6 +43,9 @@ class Membership final : public Member {
   // Whether join() is what the group waits for. The owner first lets go of what it must.
   [[nodiscard]] bool wants_to_join() const;
   [[nodiscard]] bool joining() const { return state_ == State::kJoining; }
+  [[nodiscard]] bool rebalances() const {
+    return state_ != State::kMember || rejoin_ || assignment_.has_value();
+  }
   // Whether the coordinator waits for its heartbeats.
   [[nodiscard]] bool has_session() const {
     return state_ != State::kOutside && state_ != State::kJoining;

@@ -94,6 +94,11 @@ class Metadata {
   [[nodiscard]] Instant due() const;
   // Grows with every answer that names a broker, and whenever leaders change without one.
   [[nodiscard]] std::uint64_t version() const { return version_; }
+  // Empty if the broker names none.
+  [[nodiscard]] std::string_view rack_of(NodeId broker) const {
+    const auto found = racks_.find(broker.value());
+    return found == racks_.end() ? std::string_view() : found->second;
+  }
   // Null when the topic was never answered for.
   [[nodiscard]] const TopicInfo* find(std::string_view topic) const;
   [[nodiscard]] const TopicInfo* find(Uuid topic) const;

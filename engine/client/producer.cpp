@@ -3,6 +3,7 @@
 #include "engine/client/producer.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "engine/protocol/codec.hpp"
@@ -229,8 +230,10 @@ std::optional<PartitionIndex> Producer::choose(Context& c, const InLine& from,
       state.partitioner.appended(0, switch_bytes, KeylessPartitioner::BatchState::kComplete);
   }
   loads_.clear();
-  if (config_.partitioner_adaptive_partitioning_enable && state.partitioner.will_draw(topic)) {
+  if ((config_.partitioner_adaptive_partitioning_enable || config_.partitioner_rack_aware) &&
+      state.partitioner.will_draw(topic)) {
     measure_loads(c.now(), state, topic);
+    if (config_.partitioner_rack_aware) prefer_own_rack(c.metadata, topic);
   }
   return state.partitioner.pick(c.step().random(), topic, loads_);
 }
@@ -238,14 +241,28 @@ std::optional<PartitionIndex> Producer::choose(Context& c, const InLine& from,
 // KIP-794. Unlike Kafka's producer it does not wait until every partition has had a record.
 void Producer::measure_loads(Instant now, const TopicState& state, const TopicInfo& topic) {
   const Duration timeout = milliseconds(config_.partitioner_availability_timeout_ms);
+  const bool adapts = config_.partitioner_adaptive_partitioning_enable;
   for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
     std::optional<std::uint32_t>& load = loads_.emplace_back();
     const std::optional<NodeId> leader = topic.partitions[i].leader;
     if (!leader) continue;
-    const Instant stalled = timeout.ns > 0 ? lane_of(*leader).stalled_since : kNever;
-    if (stalled != kNever && now - stalled > timeout) continue;
-    const std::uint32_t slot = i < state.slots.size() ? state.slots[i] : kNoSlot;
+    const std::uint32_t slot = adapts && i < state.slots.size() ? state.slots[i] : kNoSlot;
     load = slot == kNoSlot ? 0 : static_cast<std::uint32_t>(partitions_[slot].waiting.size());
+    // As in Kafka, a partition without batches is never avoided.
+    const Instant stalled = timeout.ns > 0 && *load > 0 ? lane_of(*leader).stalled_since : kNever;
+    if (stalled != kNever && now - stalled > timeout) load.reset();
+  }
+}
+
+// KIP-1123: the other racks get records only while its own has no partition to offer.
+void Producer::prefer_own_rack(const Metadata& metadata, const TopicInfo& topic) {
+  const auto is_near = [&](std::size_t i) {
+    return loads_[i] && metadata.rack_of(*topic.partitions[i].leader) == config_.client_rack;
+  };
+  const auto all = std::views::iota(std::size_t{0}, loads_.size());
+  if (std::ranges::none_of(all, is_near)) return;
+  for (const std::size_t i : all) {
+    if (!is_near(i)) loads_[i].reset();
   }
 }
 

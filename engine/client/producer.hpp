@@ -148,6 +148,7 @@ class Producer {
   [[nodiscard]] std::optional<PartitionIndex> choose(Context& c, const InLine& from,
                                                      const protocol::NewRecord& record,
                                                      const TopicInfo& topic);
+  void prefer_own_rack(const Metadata& metadata, const TopicInfo& topic);
   void measure_loads(Instant now, const TopicState& state, const TopicInfo& topic);
   void connect_for_sample(Context& c, TopicState& state, const TopicInfo& topic,
                           std::int64_t partitions);

@@ -116,7 +116,11 @@ void TransactionManager::finish_call(Context& c, Failure failure) {
 void TransactionManager::expire_call(Context& c) {
   if (!call_ || !call_->id || call_->deadline > c.now()) return;
   if (call_->step == Step::kSendOffsets) {
-    return fail_with_new_epoch(c, ErrorCode::kRequestTimedOut);
+    // As in Kafka, the abort has to wait for these offsets.
+    const std::shared_ptr<const Transact> pending = offsets_;
+    fail_transaction(c, ErrorCode::kRequestTimedOut);
+    offsets_ = pending;
+    return;
   }
   c.step().act(Answer{
       *call_->id, transact_result(call_->step, Failure::kTimedOut, ErrorCode::kRequestTimedOut)});
@@ -124,8 +128,8 @@ void TransactionManager::expire_call(Context& c) {
 }
 
 void TransactionManager::run(Context& c, Batches batches) {
-  const bool undecided = state_ == State::kOpen || state_ == State::kAbortable;
-  if (closing_ && undecided && !offsets_ && batches == Batches::kEnded) begin_abort();
+  const bool undecided = (state_ == State::kOpen && !offsets_) || state_ == State::kAbortable;
+  if (closing_ && undecided && batches == Batches::kEnded) begin_abort();
   if (in_flight_ || retry_at_ > c.now()) return;
   if (next_request(batches) == Request::kEnd && !started_) complete(c);
   if (const auto request = next_request(batches)) send(c, *request);

@@ -49,7 +49,10 @@ class TransactionManager {
   [[nodiscard]] ErrorCode refusal() const;
   // The transaction writes to the partition, which the producer calls `slot`.
   void add(std::uint32_t slot, const PartitionQueue& queue);
-  [[nodiscard]] bool may_send(std::uint32_t slot) const { return added_.contains(slot); }
+  // As in Kafka, all partitions wait while one is being added.
+  [[nodiscard]] bool may_send(std::uint32_t slot) const {
+    return added_.contains(slot) && next_request(Batches::kOutstanding) != Request::kAddPartitions;
+  }
   void send_failed(Context& c, ErrorCode error);
   // Why batches that were never sent are given up; kNone while the transaction may commit.
   [[nodiscard]] ErrorCode doom() const;

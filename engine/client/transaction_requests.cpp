@@ -214,7 +214,7 @@ void TransactionManager::succeeded(Context& c, Request request, const rpc::Reply
     }
   } else if (offsets_) {
     offsets_.reset();
-    finish_call(c, Failure::kNone);
+    if (state_ == State::kOpen) finish_call(c, Failure::kNone);
   }
 }
 

@@ -73,6 +73,9 @@ constexpr Row<P> kProducer[] = {
      "0..2147483647",
      "How long a broker may accept no request before records without a key avoid it; 0 for no "
      "limit."},
+    {"partitioner.rack.aware", &P::partitioner_rack_aware, kBoolean, "false", "",
+     "Whether records without a key stay with the leaders in client.rack (KIP-1123)."},
+    {"client.rack", &P::client_rack, kString, "", "", "The rack for partitioner.rack.aware."},
     {"transactional.id", &P::transactional_id, kString, "", "",
      "Id that identifies a transactional producer across restarts; empty for no transactions."},
     {"transaction.timeout.ms", &P::transaction_timeout_ms, kLong, "60000", "1..",
@@ -417,6 +420,8 @@ Result<ProducerConfig> parse_producer_config(const Properties& properties) {
     config.delivery_timeout_ms = least;
   }
   if (const auto error = settle_idempotence(config, properties)) return *error;
+  if (config.partitioner_rack_aware && config.client_rack.empty())
+    return Error{"config partitioner.rack.aware=true needs client.rack"};
   if (config.transactional_id.size() > INT16_MAX) {
     return Error{"config transactional.id is longer than the 32767 bytes that the protocol allows"};
   }

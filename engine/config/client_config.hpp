@@ -53,7 +53,9 @@ struct ProducerValues {
   bool partitioner_ignore_keys;
   bool partitioner_adaptive_partitioning_enable;
   std::int64_t partitioner_availability_timeout_ms;  // 0: none
-  std::string transactional_id;                      // empty: no transactions
+  bool partitioner_rack_aware;
+  std::string client_rack;
+  std::string transactional_id;  // empty: no transactions
   std::int64_t transaction_timeout_ms;
   // Kafka's default partitioner for records without a key ("sticky", KIP-480 and KIP-794), or its
   // RoundRobinPartitioner ("round-robin").

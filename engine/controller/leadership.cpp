@@ -141,7 +141,7 @@ Decision balance_leaders(const View& view) {
   Policies policies(view);
   const std::int64_t borne = view.config.broker.leader_imbalance_per_broker_percentage;
   for (const PartitionRef ref : view.index.imbalanced().elements()) {
-    if (decision.records.size() >= kElectionsPerPass) break;
+    if (decision.records.size() >= kElectionsPerPass && !view.zookeeper_mode) break;
     const Topic* topic = view.image.topic(ref.topic);
     ENSURE(topic != nullptr);
     const NodeId preferred = topic->partition(ref.partition)->preferred();

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 
+#include "engine/base/some_of.hpp"
 #include "engine/config/dynamic_config.hpp"
 #include "engine/config/kafka_names.hpp"
 #include "engine/coordinator/state_topic.hpp"
@@ -31,12 +32,7 @@ void tell_count(Lines& lines, std::size_t number, std::string_view noun,
 }
 
 void tell_names(Lines& lines, std::string_view what, const std::set<std::string>& names) {
-  if (names.empty()) return;
-  const auto end =
-      std::next(names.begin(), static_cast<std::ptrdiff_t>(std::min(names.size(), kNamesMax)));
-  lines.push_back(
-      fmt::format("{}: {}{}", what, fmt::join(names.begin(), end, ", "),
-                  end == names.end() ? "" : fmt::format(" and {} more", names.size() - kNamesMax)));
+  if (!names.empty()) lines.push_back(fmt::format("{}: {}", what, some_of(names, kNamesMax)));
 }
 
 bool is_taken(const metadata::ConfigResource& of, const std::string& config,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/note_cluster.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/protocol/api_list.hpp"
 
@@ -53,6 +54,7 @@ void Quorum::on_io(rpc::Port& port, const IoDone& done) {
   }
   drain_store(port);
   settle(port);
+  dispatch_held(port);
 }
 
 void Quorum::on_state_io(rpc::Port& port, const IoDone& done) {
@@ -117,12 +119,21 @@ void Quorum::on_timer(rpc::Port& port, Cookie cookie) {
 
 void Quorum::hold_or_dispatch(rpc::Port& port, Held input) {
   if (phase_ == Phase::kFailed) return;
-  if (holding()) {
+  if (!takes_input() || !held_.empty()) {
     held_.push_back(std::move(input));
-    return;
+    return dispatch_held(port);
   }
   dispatch(port, input);
   settle(port);
+}
+
+// Kafka's leader syncs on its only thread, after it has answered the fetches that were waiting.
+bool Quorum::takes_input() const {
+  const Leader* leader = leading();
+  const bool syncs = leader != nullptr && leader->epoch_start &&
+                     store_.synced_end() < store_.end().offset &&
+                     options_.rules.on(Rule::kQuorumCountsSyncedOnly);
+  return !holding() && !syncs;
 }
 
 // The persistent state is stored: what follows from it may leave now, and what arrived meanwhile
@@ -136,7 +147,11 @@ void Quorum::release(rpc::Port& port) {
     port.answer(held.request, std::move(held.body));
   }
   settle(port);
-  while (!holding() && !held_.empty()) {
+  dispatch_held(port);
+}
+
+void Quorum::dispatch_held(rpc::Port& port) {
+  while (!held_.empty() && takes_input()) {
     const Held input = std::move(held_.front());
     held_.pop_front();
     dispatch(port, input);

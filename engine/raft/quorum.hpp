@@ -10,7 +10,8 @@
 //
 // Like Kafka's, this machine writes its persistent state (epoch, vote, leader) before anything
 // that follows from it leaves: while the write is under way, requests, replies and timers wait in
-// a queue and are handled in order afterwards.
+// a queue and are handled in order afterwards. They also wait while a leader syncs its log, so a
+// leader with a slow disk loses its followers.
 
 #include <cstdint>
 #include <deque>
@@ -169,6 +170,7 @@ class Quorum {
   void dispatch(rpc::Port& port, Cookie timer);
   void hold_or_dispatch(rpc::Port& port, Held input);
   void release(rpc::Port& port);
+  void dispatch_held(rpc::Port& port);
   void on_state_io(rpc::Port& port, const IoDone& done);
   void drain_store(rpc::Port& port);
   void on_signal(rpc::Port& port, Store::Signal signal);
@@ -178,6 +180,7 @@ class Quorum {
   void answer(rpc::Port& port, rpc::RequestId request, MessageRef body);
   void fail(rpc::Port& port, std::string reason);
   [[nodiscard]] bool holding() const { return phase_ != Phase::kRunning || persisting_; }
+  [[nodiscard]] bool takes_input() const;
   // Remembers the sender as a stranger when its cluster is another.
   [[nodiscard]] bool cluster_id_ok(const std::optional<std::string>& cluster_id,
                                    std::int32_t sender);

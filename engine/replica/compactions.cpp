@@ -7,12 +7,13 @@ namespace logarium::replica {
 
 namespace {
 
-bool has_work(const log::Log& log) {
-  const log::Config& config = *log.identity().config;
-  return log.has_dirt() || (config.compacted && config.delete_by_retention);
-}
+bool has_work(const log::Log& log) { return log.has_dirt() || Compactions::applies_retention(log); }
 
 }  // namespace
+
+bool Compactions::applies_retention(const log::Log& log) {
+  return log.identity().config->compacted && log.identity().config->delete_by_retention;
+}
 
 void Compactions::on_change(Env& env, const Partition& partition) {
   if (!looked_) looked_ = env.now();

@@ -10,6 +10,7 @@ namespace logarium::replica {
 
 class Compactions {
  public:
+  [[nodiscard]] static bool applies_retention(const log::Log& log);
   // The partition may have something to compact now.
   void on_change(Env& env, const Partition& partition);
   void on_timer(Env& env);

@@ -12,8 +12,7 @@ namespace logarium::replica {
 using protocol::ErrorCode;
 
 void IsrChannel::set_controller(Env& env, std::optional<NodeId> controller) {
-  controller_ = controller;
-  if (!target_) target_ = controller;
+  controller_.learn(controller);
   send(env);
 }
 
@@ -27,7 +26,7 @@ void IsrChannel::submit(Env& env, Slot slot) {
 }
 
 void IsrChannel::send(Env& env) {
-  if (in_flight_ || !target_ || !env.broker_epoch) return;
+  if (in_flight_ || !controller_.get() || !env.broker_epoch) return;
   if (env.port.step.timers().armed(retry_)) return;
   if (queue_.empty()) return;
   auto request = std::make_shared<protocol::AlterPartitionRequest>();
@@ -40,7 +39,8 @@ void IsrChannel::send(Env& env) {
   }
   if (sent_.empty()) return;
   in_flight_ = true;
-  env.port.send({*target_, rpc::Lane::kControl, kLaneNumber}, std::move(request),
+  controller_.keep();
+  env.port.send({*controller_.get(), rpc::Lane::kControl, kLaneNumber}, std::move(request),
                 cookie(What::kAlterReply));
 }
 
@@ -156,7 +156,7 @@ void IsrChannel::again(Env& env, Slot slot) {
 }
 
 void IsrChannel::fail_request(Env& env) {
-  target_.reset();
+  controller_.lose();
   for (const Sent& item : std::exchange(sent_, {})) again(env, item.slot);
   if (!env.port.step.timers().armed(retry_)) {
     env.port.step.rearm(retry_, kRetryAfter, cookie(What::kAlterRetry));
@@ -165,7 +165,6 @@ void IsrChannel::fail_request(Env& env) {
 
 void IsrChannel::on_retry(Env& env) {
   retry_ = TimerHandle{};
-  if (!target_) target_ = controller_;
   send(env);
 }
 
@@ -174,7 +173,7 @@ void IsrChannel::Sent::describe(StateVisitor& v) const {
 }
 void IsrChannel::describe(StateVisitor& v) const {
   visit(v, "controller", controller_), visit(v, "queue", queue_), visit(v, "sent", sent_);
-  visit(v, "target", target_), visit(v, "in flight", in_flight_);
+  visit(v, "in flight", in_flight_);
 }
 
 }  // namespace logarium::replica

@@ -2,8 +2,6 @@
 // IsrChannel: carries ISR changes of the partitions led here to the controller. One AlterPartition
 // request is on its way at a time (KIP-497); changes that come up meanwhile travel in the next one.
 // A request that fails as a whole is sent again after 50 ms, to whoever is the controller then.
-// As in Kafka, only such a failure ends the use of a former controller, so the first request after
-// a failover waits for its timeout if that one is silent.
 
 #include <cstdint>
 #include <optional>
@@ -11,6 +9,7 @@
 #include "engine/base/ring.hpp"
 #include "engine/protocol/messages/alter_partition.hpp"
 #include "engine/replica/env.hpp"
+#include "engine/rpc/controller_target.hpp"
 
 namespace logarium::replica {
 
@@ -28,7 +27,9 @@ class IsrChannel {
   void on_retry(Env& env);
   // What could not be sent without a broker epoch goes now.
   void send(Env& env);
-  [[nodiscard]] std::optional<NodeId> asked() const { return in_flight_ ? target_ : std::nullopt; }
+  [[nodiscard]] std::optional<NodeId> asked() const {
+    return in_flight_ ? controller_.get() : std::nullopt;
+  }
   void describe(StateVisitor& v) const;
 
  private:
@@ -44,7 +45,7 @@ class IsrChannel {
   void on_answer(Env& env, Slot slot, const Answer& answer);
   void fail_request(Env& env);
 
-  std::optional<NodeId> controller_, target_;
+  rpc::ControllerTarget controller_;
   Ring<Slot> queue_;
   std::vector<Sent> sent_;  // the request on its way, or waiting to be repeated
   bool in_flight_ = false;

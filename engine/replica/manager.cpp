@@ -102,6 +102,8 @@ void Manager::place(rpc::Port& port, const metadata::Topic& topic, PartitionInde
   state_->settle(env);
 }
 
+void Manager::prepare_to_stop() { state_->stops = true; }
+
 void Manager::remove(rpc::Port& port, PartitionRef ref) {
   const auto slot = state_->replicas.find(ref);
   if (!slot || state_->storage.failed() || state_->storage.closing()) return;

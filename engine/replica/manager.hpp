@@ -89,6 +89,8 @@ class Manager {
   // LeaderAndIsr: leads or follows as `placement` says. Of `topic` only id and name are read.
   void place(rpc::Port& port, const metadata::Topic& topic, PartitionIndex index,
              const metadata::Partition& placement);
+  // The broker is shutting down: replicas that become followers do not fetch.
+  void prepare_to_stop();
   // StopReplica: deletes the replica, if this broker holds it.
   void remove(rpc::Port& port, PartitionRef ref);
 

@@ -112,8 +112,9 @@ void Manager::State::place(Env& env, const metadata::Topic& topic, PartitionRef 
     partition.become_follower(env.scene(), placement);
     const metadata::Broker* own = image->broker(setup.self);
     const bool leaving =
-        own != nullptr && own->in_controlled_shutdown && own->epoch == broker_epoch;
-    if (leaving && !by_command && !metadata::contains(placement.isr, setup.self) &&
+        by_command ? stops
+                   : own != nullptr && own->in_controlled_shutdown && own->epoch == broker_epoch;
+    if (leaving && !metadata::contains(placement.isr, setup.self) &&
         partition.follower() != nullptr) {
       partition.set_fetching(Fetching::kFenced);
       fetchers.on_removed(*slot);

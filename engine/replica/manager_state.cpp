@@ -132,8 +132,7 @@ void Manager::State::shrink_isrs(Env& env) {
 void Manager::State::retain(Env& env, Retainer by) {
   for (const auto& [ref, slot] : replicas.ordered()) {
     const log::Log& log = replicas.get(slot).log();
-    const bool of_cleaner =
-        log.identity().config->compacted && log.identity().config->delete_by_retention;
+    const bool of_cleaner = Compactions::applies_retention(log);
     if (of_cleaner == (by == Retainer::kCleaner) && !(of_cleaner && log.compacting()))
       retain(env, slot, env.port.step.wall());
   }

@@ -57,6 +57,7 @@ struct Manager::State {
   Setup setup;
   std::shared_ptr<const ServerConfig> started_with;  // before any dynamic config
   bool by_command;                                   // Options::by_command
+  bool stops = false;                                // prepare_to_stop() was called
   Brokers brokers;
   metadata::ImageRef image;
   bool published = false;  // the first image was applied

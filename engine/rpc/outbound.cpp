@@ -150,10 +150,17 @@ void Outbound::connect(StepContext& ctx, Link& link) {
   watch(ctx, link, link.setup_deadline);
 }
 
+bool Outbound::is_in_setup(const Link& link) const {
+  if (link.state != State::kHandshake) return link.state == State::kConnecting;
+  const auto door = static_cast<std::size_t>(door_of(link.peer.lane));
+  return !options_.first_handshake_timeout && (options_.models_tls || options_.logins[door]);
+}
+
 void Outbound::send_handshake(StepContext& ctx, Link& link, std::int16_t version) {
   link.state = State::kHandshake;
   ctx.act(Send{link.connection,
                Frame{api_versions_request(), link.next_correlation++, version, client_id_}});
+  if (is_in_setup(link)) return;
   link.setup_deadline = ctx.now() + link.request_timeout;
   if (const auto first = options_.first_handshake_timeout) {
     // All peers count, since all may be equally slow. Dead ones say nothing about that.
@@ -313,7 +320,8 @@ void Outbound::forget_connection(Link& link) {
 void Outbound::take_down(StepContext& ctx, Link& link, Failure failure) {
   if (link.state != State::kIdle) {
     const bool failed_to_connect =
-        link.state == State::kConnecting && failure != Failure::kClosedByUs;
+        failure == Failure::kSetupTimeout ||
+        (link.state == State::kConnecting && failure != Failure::kClosedByUs);
     link.failed_connects = failed_to_connect ? link.failed_connects + 1 : 0;
     if (failure != Failure::kBrokenByPeer) ctx.act(Disconnect{link.connection});
     forget_connection(link);
@@ -449,10 +457,10 @@ void Outbound::on_timer(StepContext& ctx, Cookie cookie) {
   // As in Kafka an overdue answer closes the connection: later answers would be out of step.
   const bool broken = expire(link, ctx.now()) && !link.loopback;
   if (setup_over || broken) {
-    const bool connecting = link.state == State::kConnecting;
+    const bool connecting = is_in_setup(link);
     timeouts_ = {timeouts_.last, ctx.now(), link.peer.node, connecting,
                  connecting ? options_.connection_setup_timeout.most : link.request_timeout};
-    take_down(ctx, link, Failure::kGivenUp);
+    take_down(ctx, link, connecting ? Failure::kSetupTimeout : Failure::kGivenUp);
     return;
   }
   if (link.state == State::kIdle && !link.queued.empty() && link.retry_at <= ctx.now()) {

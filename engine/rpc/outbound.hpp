@@ -107,7 +107,7 @@ struct OutboundOptions {
   Backoff reconnect_backoff{milliseconds(50), milliseconds(1000)};
   // How long the network may take to connect; doubles from the first to the second while that keeps
   // failing (KIP-601). The ApiVersions exchange after it has the timeout of the requests that wait,
-  // up to `handshake_timeout_max`.
+  // up to `handshake_timeout_max`. As in Kafka, SASL and TLS are part of the setup.
   Backoff connection_setup_timeout{seconds(10), seconds(30)};
   Duration handshake_timeout_max = kCentury;
   // A further limit of that exchange, which grows by as much with each failure in a row.
@@ -121,6 +121,8 @@ struct OutboundOptions {
   std::optional<NodeId> self;
   // How to authenticate, by Door; null: no SASL.
   std::array<std::shared_ptr<const security::Login>, 2> logins = {};
+  // The host models TLS without the server's process, so the ApiVersions exchange stands for it.
+  bool models_tls = false;
 };
 
 struct SendOptions {
@@ -271,9 +273,12 @@ class Outbound {
     kClosedByUs,    // on purpose: no backoff
     kDropped,       // on purpose: backoff
     kGivenUp,       // closed by us since it is of no use: backoff
+    kSetupTimeout,  // the same, and the next attempt gets more time
     kBrokenByPeer,  // the host reported it gone: backoff
   };
 
+  // Whether connection_setup_timeout applies to what the link waits for.
+  [[nodiscard]] bool is_in_setup(const Link& link) const;
   // Null when nothing is known of the node's door for this lane.
   [[nodiscard]] const Endpoint* find_endpoint(Peer peer) const;
   [[nodiscard]] const Link* find_link(Peer peer) const;

@@ -68,6 +68,7 @@ void Outbound::send_sasl(StepContext& ctx, Link& link, MessageRef request, Sasl 
   ctx.act(Send{link.connection, Frame{std::move(request), next.correlation,
                                       link.versions->pick(next.api_key).value_or(0), client_id_}});
   link.sasl = std::make_shared<const Sasl>(std::move(next));
+  if (is_in_setup(link)) return;
   // The server reads it after it has answered the requests in flight.
   Instant read_by = std::max(ctx.now(), link.muted_until);
   for (const Pending& pending : link.sent) read_by = std::max(read_by, pending.deadline);

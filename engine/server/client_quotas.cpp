@@ -44,6 +44,19 @@ bool is_exempt(const rpc::Request& request) {
 
 }  // namespace
 
+void ClientQuotas::quotas_changed(const metadata::Quotas& quotas) {
+  kinds_ = {};
+  for (const auto& [entity, values] : quotas) {
+    const std::uint8_t kind = !entity.user.present()       ? kClientIds
+                              : entity.client_id.present() ? kBoth
+                                                           : kUsers;
+    if (values->contains(std::string(metadata::kProducerByteRate)))
+      kinds_[std::to_underlying(Measure::kProduced)] |= kind;
+    if (values->contains(std::string(metadata::kConsumerByteRate)))
+      kinds_[std::to_underlying(Measure::kFetched)] |= kind;
+  }
+}
+
 void ClientQuotas::admit(rpc::Port& port, const metadata::Quotas& quotas,
                          rpc::Request& request) const {
   const std::optional<rpc::Tenant> tenant = rpc::tenant_of(request);
@@ -77,10 +90,14 @@ void ClientQuotas::release(rpc::Port& port, const metadata::Quotas& quotas,
   if (protocol::is<protocol::ProduceRequest>(*held.request.body)) {
     if (const auto quota = quota_of(metadata::kProducerByteRate)) {
       time_ms = produced(now, *quota, held.request);
+    } else {
+      add_unlimited(now, Measure::kProduced, *tenant, *held.request.body, held.request.api_version);
     }
   } else if (protocol::is<protocol::FetchRequest>(*held.request.body)) {
     if (const auto quota = quota_of(metadata::kConsumerByteRate)) {
       time_ms = fetched(now, *quota, held);
+    } else {
+      add_unlimited(now, Measure::kFetched, *tenant, *held.response, held.request.api_version);
     }
   }
   // As in Kafka, request_percentage does not apply to a request without a response (acks=0).
@@ -140,6 +157,18 @@ std::int32_t ClientQuotas::requested(Instant now, const metadata::Quota& quota) 
   rate.add(now, kRequestCostUs);
   return std::min(rate.throttle_ms(now, rpc::PerSecond(percentage * kUsPerPercent)),
                   static_cast<std::int32_t>(rpc::kQuotaSample.whole_ms()));
+}
+
+// Once anybody has a quota, Kafka measures everybody, so a later quota applies to past traffic too.
+// It groups the others as the quotas do, or by client id if those are of several kinds.
+void ClientQuotas::add_unlimited(Instant now, Measure measure, const rpc::Tenant& tenant,
+                                 const Message& message, std::int16_t version) {
+  const std::uint8_t kinds = kinds_[std::to_underlying(measure)];
+  if (kinds == 0) return;
+  metadata::QuotaGroup group;
+  if (kinds == kUsers || kinds == kBoth) group.user = tenant.user;
+  if (kinds != kUsers) group.client_id = tenant.client_id;
+  rate_of(now, measure, group).add(now, bytes_of(message, version));
 }
 
 rpc::SampledRate& ClientQuotas::rate_of(Instant now, Measure measure,

@@ -7,6 +7,7 @@
 // What it does not do: measure controller_mutation_rate. The controller does; the throttle time of
 // its answer mutes the connection here.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -27,6 +28,7 @@ class ClientQuotas {
   // See BrokerConfig::record_weight.
   explicit ClientQuotas(std::int64_t record_weight) : record_weight_(record_weight) {}
 
+  void quotas_changed(const metadata::Quotas& quotas);
   // Before a request is handled. Has the answer held if the request is a client's, and lowers the
   // max_bytes of a Fetch to what the quota allows at once.
   void admit(rpc::Port& port, const metadata::Quotas& quotas, rpc::Request& request) const;
@@ -38,6 +40,8 @@ class ClientQuotas {
 
  private:
   enum class Measure : std::uint8_t { kProduced, kFetched, kRequests };
+  // The kinds of entities that have a quota of one measure, as bits.
+  static constexpr std::uint8_t kUsers = 1, kClientIds = 2, kBoth = 4;
   // Idle rates are forgotten when there are this many, or twice as many as were left last time.
   static constexpr std::size_t kSweepFrom = 64;
 
@@ -46,9 +50,12 @@ class ClientQuotas {
   std::int32_t produced(Instant now, const metadata::Quota& quota, const rpc::Request& request);
   std::int32_t fetched(Instant now, const metadata::Quota& quota, rpc::Inbound::HeldAnswer& held);
   std::int32_t requested(Instant now, const metadata::Quota& quota);
+  void add_unlimited(Instant now, Measure measure, const rpc::Tenant& tenant,
+                     const Message& message, std::int16_t version);
   rpc::SampledRate& rate_of(Instant now, Measure measure, const metadata::QuotaGroup& group);
 
   std::map<std::pair<Measure, metadata::QuotaGroup>, rpc::SampledRate> rates_;
+  std::array<std::uint8_t, 2> kinds_{};  // by kProduced and kFetched
   std::size_t sweep_at_ = kSweepFrom;
   std::int64_t record_weight_;
 };

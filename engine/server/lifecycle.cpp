@@ -76,10 +76,10 @@ void BrokerLifecycle::schedule(rpc::Port& port, Duration delay) {
 }
 
 void BrokerLifecycle::set_controller(rpc::Port& port, std::optional<NodeId> controller) {
-  if (controller_ == controller) return;
-  controller_ = controller;
+  if (controller_.active() == controller) return;
+  controller_.learn(controller);
   failures_ = 0;
-  if (controller_) schedule(port, std::max(Duration{}, paused_until_ - port.step.now()));
+  if (controller) schedule(port, std::max(Duration{}, paused_until_ - port.step.now()));
 }
 
 void BrokerLifecycle::metadata_applied(rpc::Port& port, Offset next) {
@@ -125,7 +125,8 @@ void BrokerLifecycle::on_timer(rpc::Port& port, Cookie cookie) {
     if (state_ == BrokerState::kPendingControlledShutdown) shut_down(port);
     return;
   }
-  if (in_flight_ || !controller_) return;  // set_controller schedules again
+  if (in_flight_ || !controller_.get()) return;  // set_controller schedules again
+  controller_.keep();
   if (epoch_) {
     send_heartbeat(port);
   } else {
@@ -146,7 +147,7 @@ void BrokerLifecycle::send_registration(rpc::Port& port) {
   request->log_dirs.push_back(directory_);
   request->previous_broker_epoch = previous_epoch_ ? previous_epoch_->value() : -1;
   in_flight_ = true;
-  port.send({*controller_, rpc::Lane::kControl, 0}, std::move(request),
+  port.send({*controller_.get(), rpc::Lane::kControl, 0}, std::move(request),
             {Machine::kLifecycle, static_cast<std::uint8_t>(Ask::kRegister), 0, 0},
             {.timeout = interval_});
 }
@@ -160,7 +161,7 @@ void BrokerLifecycle::send_heartbeat(rpc::Port& port) {
   request->want_fence = !may_serve;
   request->want_shut_down = state_ == BrokerState::kPendingControlledShutdown;
   in_flight_ = true;
-  port.send({*controller_, rpc::Lane::kControl, 0}, std::move(request),
+  port.send({*controller_.get(), rpc::Lane::kControl, 0}, std::move(request),
             {Machine::kLifecycle, static_cast<std::uint8_t>(Ask::kHeartbeat), 0, 0},
             {.timeout = interval_});
 }
@@ -168,10 +169,14 @@ void BrokerLifecycle::send_heartbeat(rpc::Port& port) {
 void BrokerLifecycle::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   in_flight_ = false;
   if (reply.outcome == rpc::Outcome::kTimedOut) {
+    // Kafka chooses the next controller before this pause.
+    controller_.lose();
+    controller_.keep();
     again_ = false;
     paused_until_ = port.step.now() + interval_;
     schedule(port, interval_);
   } else if (reply.outcome != rpc::Outcome::kAnswered) {
+    controller_.lose();
     retry_later(port);
   } else if (static_cast<Ask>(reply.cookie.what) == Ask::kRegister) {
     registration_answered(port, reply);
@@ -188,6 +193,7 @@ void BrokerLifecycle::retry_later(rpc::Port& port) {
 }
 
 void BrokerLifecycle::refused(rpc::Port& port, ErrorCode error) {
+  if (error == ErrorCode::kNotController) controller_.lose();
   if (quick_ || error == ErrorCode::kNotController) return retry_later(port);
   schedule(port, interval_);
 }

@@ -25,6 +25,7 @@
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/protocol/error_code.hpp"
+#include "engine/rpc/controller_target.hpp"
 #include "engine/rpc/outbound.hpp"
 #include "engine/server/setup.hpp"
 
@@ -101,7 +102,7 @@ class BrokerLifecycle {
   Uuid directory_;
   std::optional<BrokerEpoch> previous_epoch_;
   std::optional<BrokerEpoch> epoch_;
-  std::optional<NodeId> controller_;
+  rpc::ControllerTarget controller_;
   Offset metadata_next_{0};
   bool recovered_ = false;
   bool unfenced_ = false;

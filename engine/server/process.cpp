@@ -6,6 +6,8 @@
 #include "engine/base/state_visitor.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/log/config.hpp"
+#include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/protocol/messages/envelope.hpp"
 #include "engine/security/settings.hpp"
 #include "engine/server/asks.hpp"
 #include "engine/server/loader.hpp"
@@ -33,6 +35,18 @@ rpc::OutboundOptions outbound_options(const ServerSetup& setup) {
                       setup.roles.zookeeper ? security->to_brokers : security->to_controllers};
   }
   return options;
+}
+
+bool has_missed_controller(const rpc::Reply& reply) {
+  if (reply.outcome != rpc::Outcome::kAnswered)
+    return reply.outcome != rpc::Outcome::kUnsupportedVersion;
+  constexpr auto kNotController = protocol::ErrorCode::kNotController;
+  const Message& body = *reply.body;
+  if (protocol::is<protocol::EnvelopeResponse>(body))
+    return protocol::as<protocol::EnvelopeResponse>(body).error_code == kNotController;
+  if (protocol::is<protocol::AllocateProducerIdsResponse>(body))
+    return protocol::as<protocol::AllocateProducerIdsResponse>(body).error_code == kNotController;
+  return protocol::api_of(body).says_not_controller(body);
 }
 
 }  // namespace
@@ -247,15 +261,18 @@ void Process::route(rpc::Port& port, const rpc::Reply& reply) {
 void Process::route_to_handler(rpc::Port& port, const rpc::Reply& reply) {
   switch (static_cast<HandlerAsk>(reply.cookie.what)) {
     case HandlerAsk::kForward:
+      follow_forwarded(port, reply);
       forwarder_.on_reply(port, reply);
       return;
     case HandlerAsk::kProducerIds:
+      follow_forwarded(port, reply);
       producer_ids_.on_reply(port, reply);
       return;
     case HandlerAsk::kVerify:
       verifier_.on_reply(port, reply);
       return;
     case HandlerAsk::kAutoCreate:
+      follow_forwarded(port, reply);
       auto_topics_.on_reply(port, reply);
       return;
     case HandlerAsk::kDirectories:
@@ -306,9 +323,25 @@ void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome)
 }
 
 void Process::controller_changed(rpc::Port& port, std::optional<NodeId> controller) {
-  forwarder_.set_controller(controller);
-  auto_topics_.set_controller(controller);
-  producer_ids_.set_controller(port, controller);
+  forwarding_.learn(controller);
+  aim_forwarding(port);
+}
+
+void Process::follow_forwarded(rpc::Port& port, const rpc::Reply& reply) {
+  if (has_missed_controller(reply)) {
+    forwarding_.lose();
+  } else if (reply.from.node == forwarding_.get()) {
+    forwarding_.keep();
+  }
+  aim_forwarding(port);
+}
+
+// In ZooKeeper mode Kafka uses this channel only for producer ids.
+void Process::aim_forwarding(rpc::Port& port) {
+  const auto for_clients = setup_->roles.zookeeper ? forwarding_.active() : forwarding_.get();
+  forwarder_.set_controller(for_clients);
+  auto_topics_.set_controller(for_clients);
+  producer_ids_.set_controller(port, forwarding_.get());
 }
 
 void Process::registered(BrokerEpoch epoch) {
@@ -321,6 +354,7 @@ void Process::publish(rpc::Port& port, const metadata::ImageRef& image,
                       const metadata::Delta& delta) {
   image_ = image;
   if (!setup_->roles.broker) return;
+  if (delta.quotas_changed) client_quotas_.quotas_changed(image->quotas());
   for (const auto& [node, endpoint] : changed_endpoints(delta, inter_broker_listener(*setup_))) {
     if (node == setup_->node_id) continue;
     outbound_.set_endpoint(port.step, node, endpoint, rpc::Door::kBroker);
@@ -409,6 +443,7 @@ void Process::describe(StateVisitor& v) const {
   visit(v, "outbound", outbound_);
   visit(v, "identity", identity_);
   plane_->describe(v);
+  visit(v, "forwarding", forwarding_);
   visit(v, "forwarder", forwarder_);
   visit(v, "auto topics", auto_topics_);
   visit(v, "producer ids", producer_ids_);

@@ -8,6 +8,7 @@
 
 #include "engine/metadata/image.hpp"
 #include "engine/replica/manager.hpp"
+#include "engine/rpc/controller_target.hpp"
 #include "engine/rpc/inbound.hpp"
 #include "engine/rpc/outbound.hpp"
 #include "engine/server/authenticator.hpp"
@@ -63,6 +64,7 @@ class Process final : private ControlPlane::Owner {
     return authenticator_ ? authenticator_->frame_limit(connection) : std::nullopt;
   }
   [[nodiscard]] metadata::ImageRef image() const { return image_; }
+  [[nodiscard]] std::optional<NodeId> forwards_to() const { return forwarding_.get(); }
 
  private:
   enum class Timer : std::uint8_t { kExit = 100, kShutdownTimeout };
@@ -84,6 +86,8 @@ class Process final : private ControlPlane::Owner {
   // Hands on one event of a machine; false when none has any.
   bool drain_machines(rpc::Port& port);
   void route(rpc::Port& port, const rpc::Reply& reply);
+  void follow_forwarded(rpc::Port& port, const rpc::Reply& reply);
+  void aim_forwarding(rpc::Port& port);
   void route_to_handler(rpc::Port& port, const rpc::Reply& reply);
   // process_requests.cpp
   void provide_topics(rpc::Port& port, const Message& request);
@@ -125,6 +129,7 @@ class Process final : private ControlPlane::Owner {
   AnyControlPlane plane_;
   metadata::ImageRef image_;  // what the process acts by; null before the first
   MetadataAnswers metadata_;
+  rpc::ControllerTarget forwarding_;  // of the next three, which share a connection
   Forwarder forwarder_;
   AutoTopics auto_topics_;
   ProducerIds producer_ids_;

@@ -104,6 +104,9 @@ std::optional<NodeId> ServerNode::controller_id() const {
 std::optional<note::BrokerState> ServerNode::broker_state() const {
   return process_ ? process_->plane().broker_state() : std::nullopt;
 }
+std::optional<NodeId> ServerNode::forwards_to() const {
+  return process_ ? process_->forwards_to() : std::nullopt;
+}
 std::shared_ptr<const metadata::Image> ServerNode::image() const {
   return process_ ? process_->image() : nullptr;
 }

@@ -90,6 +90,8 @@ class ServerNode : public Node {
   [[nodiscard]] const rpc::Caller* caller(ConnectionId connection) const;
   // The committed metadata this process acts by; null before the first.
   [[nodiscard]] std::shared_ptr<const metadata::Image> image() const;
+  // The controller that it asks for producer ids. That may be a former one.
+  [[nodiscard]] std::optional<NodeId> forwards_to() const;
 
  protected:
   NodeCore core_;

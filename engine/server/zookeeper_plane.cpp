@@ -47,7 +47,10 @@ class ZooKeeperPlane final : public ControlPlane {
     if (done.status == IoStatus::kOk) return broker_.logs_recovered(call.port);
     call.owner.exit(call.port, {false, "the data directory could not be synced"});
   }
-  void request_shutdown(Call call) override { broker_.request_shutdown(call.port); }
+  void request_shutdown(Call call) override {
+    call.owner.replica_manager()->prepare_to_stop();
+    broker_.request_shutdown(call.port);
+  }
   void stop(Call call) override { broker_.stop(call.port); }
   [[nodiscard]] bool stopped() const override { return broker_.stopped(); }
 

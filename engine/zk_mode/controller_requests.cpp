@@ -86,7 +86,8 @@ controller::Decision Controller::create_topics(Env& env, rpc::Request request) {
 
 // Adapts the request to what only this mode has. No metadata log tells a leader the result of a
 // change whose answer it missed, so the same change is accepted again. And the image does not show
-// who is stopping, so such a broker is given an epoch that makes it ineligible.
+// who is stopping, so such a broker is given an epoch that makes it ineligible. As in Kafka that
+// includes the leader, so a stopping leader cannot change its ISR.
 MessageRef Controller::prepared_isr_change(const Env& env, const Message& request) const {
   constexpr std::int64_t kNoSuchEpoch = -2;
   auto body = std::make_shared<protocol::AlterPartitionRequest>(
@@ -96,12 +97,14 @@ MessageRef Controller::prepared_isr_change(const Env& env, const Message& reques
       const metadata::Partition* stored =
           term_->image->partition({topic.topic_id, PartitionIndex(asked.partition_index)});
       if (stored == nullptr) continue;
-      bool same = asked.new_isr_with_epochs.size() == stored->isr.size();
-      for (auto& member : asked.new_isr_with_epochs) {
-        const NodeId node(member.broker_id);
-        if (metadata::contains(stored->isr, node)) continue;
-        same = false;
-        if (term_->stopping.contains(node)) member.broker_epoch = kNoSuchEpoch;
+      auto& members = asked.new_isr_with_epochs;
+      const bool same = members.size() == stored->isr.size() &&
+                        std::ranges::all_of(members, [stored](const auto& member) {
+                          return metadata::contains(stored->isr, NodeId(member.broker_id));
+                        });
+      for (auto& member : members) {
+        if (!same && term_->stopping.contains(NodeId(member.broker_id)))
+          member.broker_epoch = kNoSuchEpoch;
       }
       if (same && asked.partition_epoch < stored->partition_epoch.value() &&
           env.options.rules.on(Rule::kAcceptRepeatedIsrChange)) {

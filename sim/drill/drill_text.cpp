@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/some_of.hpp"
 #include "engine/base/time_text.hpp"
 #include "sim/drill/drill.hpp"
 #include "sim/experiments/experiments.hpp"
@@ -20,12 +21,9 @@ std::string wait_text(std::int64_t ms, std::string_view none = "-") {
 
 std::string count_text(std::int64_t count) { return count == 0 ? "-" : std::to_string(count); }
 
-std::string some_of(std::vector<std::string> names, std::string_view hint = {}) {
+std::string listed(const std::vector<std::string>& names, std::string_view hint = {}) {
   constexpr std::size_t kShown = 6;
-  const std::size_t more = names.size() - std::min(names.size(), kShown);
-  names.resize(names.size() - more);
-  return fmt::format("{}{}", fmt::join(names, ", "),
-                     more > 0 ? fmt::format(" and {} more{}", more, hint) : "");
+  return fmt::format("{}{}", some_of(names, kShown), names.size() > kShown ? hint : "");
 }
 
 // ", 3 skipped, 4 inputs lost"
@@ -91,14 +89,14 @@ std::string details_text(const Drill& drill, const Findings& findings) {
           impact.lost > 0 ? fmt::format(" ({} lost)", impact.lost) : "",
           impact.not_stored > 0 ? fmt::format(" ({} not stored)", impact.not_stored) : ""));
     }
-    if (!names.empty()) out += "    topics   " + some_of(std::move(names)) + '\n';
+    if (!names.empty()) out += "    topics   " + listed(names) + '\n';
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
     if (!one.unended.empty()) {
       out += fmt::format("    no end   {} still wait when the run ends\n",
                          fmt::join(one.unended, ", "));
     }
     for (const auto& [reason, servers] : one.exits) {
-      out += fmt::format("    exits    {}: {}\n", some_of({servers.begin(), servers.end()}),
+      out += fmt::format("    exits    {}: {}\n", listed({servers.begin(), servers.end()}),
                          printable(reason));
     }
     const std::string records = records_text(one, kMissed) + records_text(one, kDisordered);
@@ -153,7 +151,7 @@ std::string partitions_text(const Drill& drill, const std::vector<std::string>& 
     for (const std::size_t i : risk.partitions)
       names.push_back(fmt::format("{}-{}", risk.topic, i));
   }
-  return all ? "" : fmt::format("    in       {}\n", some_of(names, " (--json lists them)"));
+  return all ? "" : fmt::format("    in       {}\n", listed(names, " (--json lists them)"));
 }
 
 // Topics with the same risks, fix and result share an entry, which shows the one that was hit
@@ -186,7 +184,7 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
   for (const auto& [key, topics] : alike) {
     const auto& [kinds, fix, remaining, result] = key;
     out +=
-        fmt::format("  {}: {}\n", some_of(topics, " (--json lists them)"), fmt::join(kinds, "; "));
+        fmt::format("  {}: {}\n", listed(topics, " (--json lists them)"), fmt::join(kinds, "; "));
     out += partitions_text(drill, topics);
     out += fmt::format("    advice   {}\n", fix.empty() ? "add brokers or racks" : fix);
     for (const Risk& risk : drill.risks.topics) {
@@ -224,7 +222,7 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
     const std::string_view cost = trial.helps ? cost_of(trial) : "";
     out += fmt::format("  {} instead of {}{}{}\n", run::tried_text(trial.setting, trial.to),
                        trial.from, cost.empty() ? "" : "; ", cost);
-    if (!where.empty()) out += "    set on " + printable(some_of(where)) + '\n';
+    if (!where.empty()) out += "    set on " + printable(listed(where)) + '\n';
     out += run::bound_text(trial.setting, trial.set);
     out += !trial.problem.empty()
                ? fmt::format("    not tested: {}\n", printable(trial.problem))

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/base/digest.hpp"
+#include "engine/base/some_of.hpp"
 #include "sim/explore/coverage_report.hpp"
 #include "sim/explore/sweep.hpp"
 #include "sim/explore/sweep_groups.hpp"
@@ -48,15 +49,7 @@ Json group_json(const SweepGroup& group, const MadeSmall* small) {
   return json;
 }
 
-// "3, 17 and 40 more"
-std::string seeds_text(const std::vector<std::uint64_t>& seeds) {
-  constexpr std::size_t kSeedsShown = 10;
-  const std::size_t shown = std::min(seeds.size(), kSeedsShown);
-  std::string out;
-  for (std::size_t i = 0; i < shown; ++i) out += fmt::format("{}{}", i == 0 ? "" : ", ", seeds[i]);
-  if (seeds.size() > shown) out += fmt::format(" and {} more", seeds.size() - shown);
-  return out;
-}
+constexpr std::size_t kSeedsShown = 10;
 
 // "57 faults -> 1"
 std::string change_text(std::int64_t before, std::string_view what, std::int64_t after) {
@@ -90,8 +83,8 @@ std::string group_text(const SweepGroup& group, const std::string& path,
   out += lost_of(group);
   if (!group.loss_behind.empty()) out += fmt::format("  before that, {}\n", group.loss_behind);
   if (count > 1) {
-    out += fmt::format("  seeds {}; seed {} has the shortest run\n", seeds_text(group.seeds),
-                       group.cheapest);
+    out += fmt::format("  seeds {}; seed {} has the shortest run\n",
+                       some_of(group.seeds, kSeedsShown), group.cheapest);
   }
   const std::string seed = fmt::format("{} --seed {}", path, group.cheapest);
   const std::string& program = scenario::program_command();
@@ -180,7 +173,7 @@ std::string to_text(const SweepResult& result, const std::string& path) {
   out += stopped_text(result);
   if (result.sample > 1) out += fmt::format("  sampled 1 in {}\n", result.sample);
   if (!result.losses.empty()) {
-    out += fmt::format("  explained data loss: seeds {}\n", seeds_text(result.losses));
+    out += fmt::format("  explained data loss: seeds {}\n", some_of(result.losses, kSeedsShown));
   }
   out += groups_text(result, path);
   return result.coverage_of == nullptr ? out : out + coverage_text(result);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/some_of.hpp"
 
 namespace logarium::importer {
 namespace {
@@ -41,10 +42,7 @@ std::vector<std::string> Notes::lines() const {
     for (const Note& note : notes_) {
       if (note.kind != kind) continue;
       std::string line = fmt::format("{}: {}", word, note.text);
-      const std::size_t shown = std::min(note.subjects.size(), kSubjectsShown);
-      for (std::size_t i = 0; i < shown; ++i) line += (i == 0 ? ": " : ", ") + note.subjects[i];
-      if (shown < note.subjects.size())
-        line += fmt::format(" and {} more", note.subjects.size() - shown);
+      if (!note.subjects.empty()) line += ": " + some_of(note.subjects, kSubjectsShown);
       out.push_back(printable(line));
     }
   }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/some_of.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/names.hpp"
@@ -44,7 +45,6 @@ void add_stopped_followers(Outcome& outcome, const Run& run) {
 // Where a leader refused batches as out of sequence. One that does not know a producer takes any of
 // its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
 std::string out_of_sequence(const Outcome& outcome) {
-  constexpr int kNamed = 6;
   std::set<std::pair<std::string, std::int32_t>> partitions;
   for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
     for (const Impact::Reason& reason : wait.reasons) {
@@ -52,12 +52,8 @@ std::string out_of_sequence(const Outcome& outcome) {
         partitions.emplace(wait.topic, wait.partition);
     }
   }
-  std::string found;
-  int count = 0;
-  for (const auto& [topic, partition] : partitions) {
-    if (++count <= kNamed) found += fmt::format("{}{}-{}", count > 1 ? ", " : "", topic, partition);
-  }
-  return count > kNamed ? fmt::format("{} and {} more", found, count - kNamed) : found;
+  const auto name = [](const auto& one) { return fmt::format("{}-{}", one.first, one.second); };
+  return some_of(partitions | std::views::transform(name), 6);
 }
 
 // Only the run shows when a fault with `when` or `after` begins.
@@ -217,13 +213,6 @@ void add_early_deletions(Outcome& outcome, const Run& run, const Evidence& evide
   }
 }
 
-std::string some_of(const std::set<std::string>& names) {
-  constexpr std::size_t kNamed = 3;
-  return fmt::format(
-      "{}{}", fmt::join(names | std::views::take(kNamed), ", "),
-      names.size() > kNamed ? fmt::format(" and {} more", names.size() - kNamed) : "");
-}
-
 // A replica that was away for longer than delete.retention.ms.
 void add_missed_by_replicas(Outcome& outcome, const Run& run) {
   std::set<std::string> markers, tombstones;
@@ -241,12 +230,12 @@ void add_missed_by_replicas(Outcome& outcome, const Run& run) {
         fmt::format("missed transaction markers: {}; compaction had removed them after "
                     "delete.retention.ms, so the transactions stay open there, or end like the "
                     "producer's next one",
-                    some_of(markers)));
+                    some_of(markers, 3)));
   if (!tombstones.empty())
     outcome.remarks.push_back(
         fmt::format("the replicas of {} differ: one keeps deleted keys, because compaction had "
                     "removed their tombstones after delete.retention.ms",
-                    some_of(tombstones)));
+                    some_of(tombstones, 3)));
 }
 
 void add_expired_producers(Outcome& outcome) {

@@ -195,11 +195,13 @@ public class Workload implements Runnable {
     try (Consumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       Map<TopicPartition, OffsetAndMetadata> owed = new HashMap<>();
-      if (work.containsKey("topics")) consumer.subscribe(list("topics"), forgetting(owed));
+      if (work.containsKey("topics")) consumer.subscribe(list("topics"), listener(consumer, owed));
       else assign(consumer);
       boolean busy = false;
+      Duration timeout =
+          Duration.ofNanos(work.containsKey("topics") ? number("poll.timeout") : 100_000_000);
       while (!stopping) {
-        ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
+        ConsumerRecords<byte[], byte[]> records = consumer.poll(timeout);
         if (busy == records.isEmpty()) {
           busy = !busy;
           System.out.println((busy ? "busy " : "idle ") + work.get("name"));
@@ -229,11 +231,17 @@ public class Workload implements Runnable {
     else consumer.seekToBeginning(partitions);
   }
 
-  private static ConsumerRebalanceListener forgetting(Map<TopicPartition, ?> owed) {
+  private ConsumerRebalanceListener listener(
+      Consumer<byte[], byte[]> consumer, Map<TopicPartition, OffsetAndMetadata> owed) {
     return new ConsumerRebalanceListener() {
       public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
 
       public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        if (number("commits.revoked") != 0 && !owed.isEmpty()) commit(consumer, owed);
+        onPartitionsLost(partitions);
+      }
+
+      public void onPartitionsLost(Collection<TopicPartition> partitions) {
         owed.keySet().removeAll(partitions);
       }
     };

@@ -87,7 +87,9 @@ void add_membership(const Client& client, const std::string& name, Properties& o
   out["workload.topics"] = fmt::format("{}", fmt::join(client.topics, ","));
   out["workload.per.record"] = std::to_string(client.processing.per_record.value());
   out["workload.per.poll"] = std::to_string(client.processing.per_poll.value());
+  out["workload.poll.timeout"] = std::to_string(client.poll_timeout.value());
   if (client.commit == CommitKind::kAutomatic) return;
+  if (client.commit_on_revoke) out["workload.commits.revoked"] = "1";
   out["enable.auto.commit"] = "false";
   out[client.commit == CommitKind::kAfterProcessing ? "workload.commits.after"
                                                     : "workload.commits.before"] = "1";

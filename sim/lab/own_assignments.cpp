@@ -7,6 +7,7 @@
 #include <span>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/some_of.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -31,11 +32,8 @@ struct Leftover {
     records += more;
   }
   [[nodiscard]] std::string text() const {
-    const std::size_t shown = std::min(names.size(), kPartitionsShown);
-    return fmt::format(
-        "{}{} ({} record{})", fmt::join(std::span(names).first(shown), ", "),
-        shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "", records,
-        records == 1 ? "" : "s");
+    return fmt::format("{} ({} record{})", some_of(names, kPartitionsShown), records,
+                       records == 1 ? "" : "s");
   }
 };
 

@@ -180,8 +180,7 @@ void Unread::add_to(run::Evidence& evidence,
     abandoned[of] = std::max(abandoned[of], now - own.abandoned.value_or(now));
     handovers[of] = std::max(handovers[of], own.handovers);
   }
-  const auto add = [&](const auto& times, std::string_view remark) {
-    auto& list = &times == &queued ? evidence.queued_reads : evidence.unseen_reads;
+  const auto add = [&](const auto& times, auto& list, std::string_view remark) {
     for (const auto& [of, time] : times) {
       if (time <= history::kStall) continue;
       const history::Reader& reader = run_.history().readers()[of.first];
@@ -195,15 +194,16 @@ void Unread::add_to(run::Evidence& evidence,
           printable(fmt::format(fmt::runtime(remark), who, of.second, in_seconds(time, 1))));
     }
   };
-  add(prefetched,
+  add(prefetched, evidence.unseen_reads,
       "{} fetched records of {} and did not commit them for {} s; its client may have prefetched "
       "them while the application did not poll, or the application keeps failing on one of them");
-  add(queued,
+  add(queued, evidence.queued_reads,
       "{} committed records of {} up to {} s after it had fetched them; they may have waited in "
       "its client while the application processed earlier ones");
-  add(abandoned,
+  add(abandoned, evidence.unseen_reads,
       "{} is gone, and records of {} have waited for {} s; it may have crashed, or finished");
-  add(handovers, "{} was gone, and records of {} waited for {} s for a consumer with its group id");
+  add(handovers, evidence.unseen_reads,
+      "{} was gone, and records of {} waited for {} s for a consumer with its group id");
 }
 
 }  // namespace logarium::lab

@@ -218,6 +218,7 @@ class Blame {
   [[nodiscard]] Cause leaderless(const PartitionState& partition, bool successor) const;
   // Adds that a fault keeps the leader from changing its ISR, if one does.
   [[nodiscard]] Cause with_frozen_isr(Cause cause, NodeIndex leader) const;
+  [[nodiscard]] std::optional<Cause> former_controller(std::optional<NodeIndex> broker) const;
   [[nodiscard]] Cause of_lookup(const Request& request) const;
   [[nodiscard]] std::optional<Cause> absent_follower(const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
@@ -328,6 +329,7 @@ class Blame {
                                                   PartitionRef ref) const;
   [[nodiscard]] Cause of_takeover(const history::Reader& reader, NodeIndex owner,
                                   const PartitionState& partition) const;
+  [[nodiscard]] std::optional<Cause> deferred(const history::Reader& reader, Request request) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> late_high_watermark(const PartitionState& partition,
                                                          const checkers::ReplicaState& follower,

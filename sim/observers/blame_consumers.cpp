@@ -24,6 +24,11 @@ bool withholds(const Cause& cause, NodeIndex consumer) {
   return cause.why != Why::kUnknown && cause.why != Why::kBusy;
 }
 
+bool is_of_leader_change(const Cause& cause) {
+  return cause.why == Why::kRefused && (cause.error == ErrorCode::kFencedLeaderEpoch ||
+                                        cause.error == ErrorCode::kNotLeaderOrFollower);
+}
+
 // Whether the group's stored offset has a leader epoch that the partition has not reached.
 bool is_offset_ahead(const Scene& scene, const std::string& group,
                      const checkers::PartitionState& partition) {
@@ -244,6 +249,10 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
       request.blocker = {};
     }
     const Cause cause = of_fetch(id, request);
+    // The Java client then sends no request, so the error is that of its last fetch.
+    if (reader.joins && is_of_leader_change(cause) && real_->joining(client, reader.group))
+      request.blocker.deferred = client::Blocker::Deferred::kPositionForRebalance;
+    if (auto later = deferred(reader, request)) return *later;
     if (cause.why != Why::kNoFetch) return cause;
     const auto commit = history_.commit_waiters().find(
         {history::Committer::Kind::kOffsets, client.value(), reader.group});
@@ -300,8 +309,31 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   return usual ? Cause{Why::kBusy} : work;
 }
 
+// Empty if the partition itself keeps its owner waiting, or nothing is put off.
+std::optional<Cause> Blame::deferred(const history::Reader& reader, Request request) const {
+  using Deferred = client::Blocker::Deferred;
+  const Deferred what = request.blocker.deferred;
+  const bool is_new = request.blocker.role != client::Blocker::Role::kLeader;
+  if (what == Deferred::kNo || (!is_new && unserved(*request.partition, false)))
+    return std::nullopt;
+  Cause cause;
+  if (what == Deferred::kPositionForRebalance) {
+    cause = of_group(reader, *request.partition);
+  } else {
+    const Instant now = scene_.world.clock(request.client).monotonic;
+    request.blocker = library(request.client)->read_blocker({}, now);
+    cause = in_step(of_coordinator(request, reader.group), Cause::Step::kJoin);
+  }
+  if (is_new || !cause.detail.empty() || cause.why == Why::kUnknown) return cause;
+  cause.detail = what == Deferred::kPollForCoordinator
+                     ? "meanwhile each poll blocks for its whole timeout"
+                     : "the owner checks its position with the new leader only after that";
+  return cause;
+}
+
 // Why a simulated consumer's client has no records of a partition that is assigned to it.
 Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
+  if (auto cause = deferred(history_.readers()[id], request)) return *cause;
   if (request.blocker.role == client::Blocker::Role::kLeader) return of_fetch(id, request);
   const std::string& group = history_.readers()[id].group;
   const PartitionState* offsets = home(group::kOffsetsTopic, group);

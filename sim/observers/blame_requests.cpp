@@ -60,8 +60,10 @@ Advice Blame::request_timeout(const Request& request) const {
 // The client's timer that ends its wait for a broker that says nothing.
 Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   if (request.config == nullptr) return {};
-  // The machine of a paused broker accepts connections.
-  if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
+  // The machine of a paused broker accepts connections, but completes neither TLS nor SASL.
+  const client::ClientSetup& setup = *library(request.client)->setup();
+  if (request.blocker.kind == BlockerKind::kConnection &&
+      (!scene_.world.paused(broker) || setup.models_tls || setup.login)) {
     if (request.blocker.connects_again) {
       return shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
                      request.config->socket_connection_setup_timeout_max_ms, 1000);
@@ -405,6 +407,16 @@ std::optional<Cause> Blame::gives_up_early(const Request& request) const {
   return Cause{timeouts.connecting ? Why::kConnectsTimeOut : Why::kRequestsTimeOut, {}, advice};
 }
 
+// Empty unless the broker still asks a former controller, which does not answer, for producer ids.
+std::optional<Cause> Blame::former_controller(std::optional<NodeIndex> broker) const {
+  const server::ServerNode* server = broker ? checkers::server_at(scene_.world, *broker) : nullptr;
+  const std::optional<NodeId> id = server == nullptr ? std::nullopt : server->forwards_to();
+  const std::optional<NodeIndex> asked = id ? scene_.state.server_index(*id) : std::nullopt;
+  if (!asked || asked == scene_.driver.watch().controller() || !silent(*broker, *asked))
+    return std::nullopt;
+  return Cause{Why::kFormerController, asked};
+}
+
 // The client needs metadata, a coordinator or a producer id, for which it may ask any broker.
 Cause Blame::of_lookup(const Request& request) const {
   const client::Blocker& blocker = request.blocker;
@@ -454,7 +466,8 @@ Cause Blame::of_lookup(const Request& request) const {
   if (const auto answer = clues_.id_answers.find(request.client);
       answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
     return {Why::kNoProducerId};
-  return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
+  if (without_controller({})) return {Why::kNoIdBlock};
+  return former_controller(asked).value_or(Cause{Why::kNoProducerId});
 }
 
 // The cluster could serve the client, which waits for reasons of its own.

@@ -235,6 +235,10 @@ constexpr WhyRow kWhyRows[] = {
      "the producer waits for its producer id, and brokers get no new ids without an active "
      "controller",
      kHides},
+    {Why::kFormerController, "no producer id",
+     "the producer waits for its producer id, and its broker asks the former controller {node} "
+     "until that request times out",
+     kHides},
     {Why::kConnectsTimeOut, "timeout too short",
      "the client gives its attempts to connect up before they can succeed", kHides},
     {Why::kRequestsTimeOut, "timeout too short",

@@ -130,6 +130,7 @@ enum class Why : std::uint8_t {
   kMissedMarker,
   kThrottledFollower,
   kLateHighWatermark,
+  kFormerController,
 };
 
 struct WhyRow {

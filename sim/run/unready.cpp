@@ -7,22 +7,14 @@
 #include <vector>
 
 #include "engine/base/note_values.hpp"
+#include "engine/base/some_of.hpp"
 
 namespace logarium::run {
 namespace {
 
 using checkers::NodeState;
 
-// "broker-1, broker-2 and 3 more"
-std::string names_in(const std::vector<std::string>& names) {
-  static constexpr std::size_t kNamesMax = 4;
-  std::string out;
-  for (std::size_t i = 0; i < names.size() && i < kNamesMax; ++i) {
-    out += (i == 0 ? "" : ", ") + names[i];
-  }
-  if (names.size() > kNamesMax) out += fmt::format(" and {} more", names.size() - kNamesMax);
-  return out;
-}
+std::string names_in(const std::vector<std::string>& names) { return some_of(names, 4); }
 
 std::vector<std::string> servers_where(const world::World& world,
                                        const checkers::ClusterState& state,

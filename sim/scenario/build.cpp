@@ -256,6 +256,7 @@ class Builder {
     setup->producer = std::move(beside);
     setup->bootstrap = bootstrap_;
     setup->login = login_of(model_.cluster.security, user, roster_.secret);
+    setup->models_tls = uses_tls(protocol_of(model_.cluster.security));
     setup->rules = rules_;
     world::NodeOptions options;
     options.name = name;

@@ -134,7 +134,8 @@ void check_member(const Client& client, const std::string& at, const Names& name
 void check_consumer(const Client& client, const std::string& at, const Names& names,
                     Findings& findings) {
   if (!client.group.empty()) return check_member(client, at, names, findings);
-  for (const std::string_view key : {"topics", "assignor", "static", "commit", "processing"}) {
+  for (const std::string_view key : {"topics", "assignor", "static", "commit", "commit on revoke",
+                                     "poll timeout", "processing"}) {
     const std::string here = fmt::format("{}.{}", at, key);
     if (!findings.known(here)) continue;
     findings.add_at(here, fmt::format("\"{}\" requires \"group\"{}", key,

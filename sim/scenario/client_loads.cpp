@@ -53,6 +53,8 @@ workload::GroupLoad member_load(const Model& model, const Client& client) {
   load.commits = client.commit == CommitKind::kAutomatic         ? Commits::kAutomatic
                  : client.commit == CommitKind::kAfterProcessing ? Commits::kAfterProcessing
                                                                  : Commits::kBeforeProcessing;
+  load.commits_on_revoke = client.commit_on_revoke;
+  load.poll_timeout = client.poll_timeout.duration();
   load.per_record = to_delay(weighed(client.processing.per_record, model));
   load.per_poll = to_delay(client.processing.per_poll);
   load.more_per_minute = client.processing.more_per_minute.duration();

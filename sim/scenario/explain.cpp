@@ -178,6 +178,8 @@ std::string member_text(const Client& client) {
   only.assignors = client.assignors;
   only.commit = client.commit;
   only.commit_picks = client.commit_picks;
+  only.commit_on_revoke = client.commit_on_revoke;
+  only.poll_timeout = client.poll_timeout;
   only.processing = client.processing;
   std::string out = client.is_static ? ", static" : "";
   const std::string rest = differences(only);

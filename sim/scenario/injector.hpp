@@ -40,8 +40,9 @@ class Driver::Injector final : public Schedule {
     // Its own end starts the process, also if a graceful restart is under way.
     if (fault_.action.descriptor().span == Descriptor::Span::kDowntime &&
         has_end(fault_, model())) {
-      for (const world::NodeIndex node : injection_.hit.nodes)
-        driver_.shutdowns_.to_restart.erase(node);
+      for (const world::NodeIndex node : injection_.hit.nodes) {
+        if (driver_.shutdowns_.to_restart.erase(node) > 0) driver_.shutdowns_.stopping.insert(node);
+      }
     }
     if (fault_.site_outage) ++driver_.shutdowns_.site_outages;
     return fault_.action->apply(injection_) || fault_.site_outage;

@@ -197,6 +197,8 @@ struct Client {
   bool is_static = false;              // each member's group.instance.id is its node's name
   CommitKind commit = CommitKind::kAutomatic;
   std::vector<int> commit_picks;  // {"pick": [...]}, until resolved
+  bool commit_on_revoke = true;
+  Number poll_timeout = Number::constant(milliseconds(100).ns);
   Processing processing;
   // transfers and copier: they write to `topic`, and a copier is a member that reads `topics`
   ConfigMap producer_config;

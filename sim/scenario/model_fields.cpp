@@ -325,6 +325,12 @@ void Client::fields_of(int which, Visitor& v) {
   v.word({"commit",
           "When a member commits offsets; automatic: auto commit, by the consumer's configs."},
          words(commit, kCommitWords, &commit_picks));
+  v.flag({"commit on revoke",
+          "A member that commits by hand also does so when it gives partitions up."},
+         commit_on_revoke);
+  v.number({"poll timeout",
+            "The argument of poll(); a classic member without a coordinator blocks that long."},
+           poll_timeout, kWork);
   v.object({"processing", "Time that a member takes to process the records of a poll."},
            bound(processing));
   v.word({"from",

@@ -22,7 +22,10 @@ bool Shutdowns::start(world::World& world, world::NodeIndex node) {
 }
 
 bool WorldBackend::shut_down(NodeIndex node, std::set<NodeIndex>& noted) {
-  if (!world_.request_shutdown(node)) return false;
+  // Kafka ignores a second signal.
+  const bool stops = shutdowns_.stopping.contains(node) || shutdowns_.to_restart.contains(node);
+  if (stops ? world_.state(node) != world::ProcessState::kUp : !world_.request_shutdown(node))
+    return false;
   noted.insert(node);
   return true;
 }

@@ -70,7 +70,7 @@ void GroupConsumerApplication::poll(Instant now, Calls& out) {
   }
   for (const TopicPartition& partition : std::exchange(revoked_, {})) {
     group_.given_up(partition, Ownership::End::kRevoked, now);
-    std::erase_if(places_, [&](const Place& place) { return place.partition == partition; });
+    forget(partition);
   }
   if (asked_at_ > started_at_ && polled_at_ >= asked_at_) {
     using_.all = using_.all + (now - asked_at_);
@@ -80,6 +80,7 @@ void GroupConsumerApplication::poll(Instant now, Calls& out) {
   asked_at_ = now;
   auto call = std::make_shared<client::Poll>();
   call->wait = load_.poll_wait;
+  call->timeout = load_.poll_timeout;
   out.add(CommandId(next_command_++), std::move(call));
   task_ = Task::kPolling;
 }
@@ -133,13 +134,18 @@ void GroupConsumerApplication::change(const OwnershipChange& change, Instant now
         break;
       case OwnershipChange::Kind::kRevoked:
         revoked_.push_back(partition);
+        if (!load_.commits_on_revoke) forget(partition);
         break;
       case OwnershipChange::Kind::kLost:
         group_.given_up(partition, Ownership::End::kLost, now);
-        std::erase_if(places_, [&](const Place& place) { return place.partition == partition; });
+        forget(partition);
         break;
     }
   }
+}
+
+void GroupConsumerApplication::forget(const TopicPartition& partition) {
+  std::erase_if(places_, [&](const Place& place) { return place.partition == partition; });
 }
 
 void GroupConsumerApplication::read(const client::PolledBatch& batch, Instant now) {

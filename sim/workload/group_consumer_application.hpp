@@ -1,8 +1,8 @@
 #pragma once
 // GroupConsumerApplication: a member of a consumer group. It polls, works on what a poll gave it
 // for its processing time, commits as it is told to, and polls again. Before it gives partitions up
-// it commits what it has done in them. What it has read is in its History; what it owned and
-// committed is in its GroupHistory.
+// it commits what it has done in them, unless it is told not to. What it has read is in its
+// History; what it owned and committed is in its GroupHistory.
 //
 // After a crash it joins anew and reads on where the group had committed. When its client says that
 // it cannot be a member it stops: group_error() is why.
@@ -29,6 +29,8 @@ struct GroupLoad {
   Delay per_record, per_poll;  // how long it works on a poll that gave records
   Duration more_per_minute;    // how much longer for each minute since its process started
   Duration poll_wait = seconds(5);
+  Duration poll_timeout = milliseconds(100);  // see client::Poll
+  bool commits_on_revoke = true;
   bool auto_commit = true;  // its client's enable.auto.commit
 };
 
@@ -116,6 +118,7 @@ class GroupConsumerApplication : public Application {
   void poll(Instant now, Calls& out);
   void take(const client::PollResult& polled, Instant now, Calls& out);
   void change(const client::OwnershipChange& change, Instant now);
+  void forget(const TopicPartition& partition);
   void read(const client::PolledBatch& batch, Instant now);
   // Begins the work on what a poll gave; processed() follows at done_at_.
   virtual void process(Instant now, Calls& out);
