@@ -4,8 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-
-#include <charconv>
 #include <optional>
 #include <set>
 
@@ -17,6 +15,7 @@
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/config_notices.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/clock.hpp"
 #include "sim/scenario/faults/config.hpp"
@@ -34,115 +33,6 @@
 
 namespace logarium::scenario {
 namespace {
-
-// The setting of the first config that has one; nothing when it is drawn or not there.
-std::optional<std::int64_t> constant(const std::string& name,
-                                     std::initializer_list<const ConfigMap*> configs) {
-  for (const ConfigMap* config : configs) {
-    const auto found = config->find(name);
-    if (found == config->end()) continue;
-    const ConfigValue& value = found->second;
-    if (value.number && value.number->is_constant()) return value.number->value();
-    if (value.number || !value.pick.empty()) return std::nullopt;
-    std::int64_t out = 0;
-    const char* const end = value.text.data() + value.text.size();
-    const auto [stop, error] = std::from_chars(value.text.data(), end, out);
-    return error == std::errc() && stop == end ? std::optional(out) : std::nullopt;
-  }
-  return std::nullopt;
-}
-
-void add_min_isr(const Model& model, std::vector<std::string>& out) {
-  for (const Topic& topic : model.topics) {
-    const std::optional<std::int64_t> wanted =
-        constant("min.insync.replicas", {&topic.config, &model.cluster.config});
-    std::int64_t replicas = topic.replication_factor.greatest();
-    if (!topic.assignment.empty()) replicas = fewest_replicas(topic.assignment);
-    if (!wanted || *wanted <= replicas) continue;
-    const auto has_more = [replicas](const auto& placed) { return std::ssize(placed) > replicas; };
-    const bool uneven = std::ranges::any_of(topic.assignment, has_more);
-    const bool grows = std::ranges::any_of(model.faults, [&](const Fault& fault) {
-      const auto* move = fault.action.as<faults::Reassign>();
-      return move != nullptr && has_more(move->replicas) &&
-             faults::partition_of(move->partition).topic == topic.name;
-    });
-    out.push_back(fmt::format(
-        "min.insync.replicas={} is capped at {} for {}{}, {} replication factor (as in Kafka){}",
-        *wanted, replicas, uneven ? "some partitions of " : "", printable(topic.name),
-        uneven ? "their" : "its", grows ? ", until a reassignment adds replicas" : ""));
-  }
-}
-
-void add_session_timeout(const Cluster& cluster, std::vector<std::string>& out) {
-  const std::string name = "zookeeper.session.timeout.ms";
-  const std::optional<std::int64_t> wanted = constant(name, {&cluster.config});
-  if (!wanted || !other_modes_config(cluster, name).empty()) return;
-  if (!cluster.tick_time.is_constant()) return;
-  const std::int64_t tick = cluster.tick_time.value() / milliseconds(1).ns;
-  const std::int64_t granted = std::clamp(*wanted, 2 * tick, 20 * tick);
-  if (granted == *wanted) return;
-  out.push_back(fmt::format("{}={} becomes {}: ZooKeeper grants between 2 and 20 ticks of {} ms",
-                            name, *wanted, granted, tick));
-}
-
-void add_fetch_wait(const Cluster& cluster, std::vector<std::string>& out) {
-  const auto value = [&cluster](const std::string& name, std::int64_t otherwise) {
-    return cluster.config.contains(name) ? constant(name, {&cluster.config}) : otherwise;
-  };
-  const std::optional<std::int64_t> wait = value("replica.fetch.wait.max.ms", 500);
-  for (const char* name : {"replica.lag.time.max.ms", "replica.socket.timeout.ms"}) {
-    const std::optional<std::int64_t> limit = value(name, 30'000);
-    if (!wait || !limit || *wait <= *limit) continue;
-    out.push_back(
-        fmt::format("Apache Kafka does not start with replica.fetch.wait.max.ms={} above {}={}",
-                    *wait, name, *limit));
-  }
-}
-
-void add_capped_offsets_topic(const Model& model, std::vector<std::string>& out) {
-  const std::string name = "offsets.topic.replication.factor";
-  const std::int64_t usual = BrokerConfig().offsets_topic_replication_factor;
-  const auto listed = [](const Topic& topic) {
-    return topic.name == group::kOffsetsTopic && !topic.implied;
-  };
-  if (!has_groups(model) || model.cluster.brokers.least() >= usual ||
-      model.cluster.config.contains(name) || std::ranges::any_of(model.topics, listed))
-    return;
-  out.push_back(
-      fmt::format("{} is lowered to the number of brokers; with its default of {}, Apache Kafka "
-                  "gives groups no coordinator",
-                  name, usual));
-}
-
-void add_creator_of_internal_topics(const Cluster& cluster, std::vector<std::string>& out) {
-  for (const BrokerOverride& one : cluster.per_broker) {
-    for (const auto& [name, value] : one.config) {
-      if (name.starts_with("offsets.topic.") || name.starts_with("transaction.state.log."))
-        return out.push_back(
-            fmt::format("\"per broker\" has {}; an internal topic that is not listed gets the "
-                        "configs of the broker with its lowest replication factor",
-                        printable(name)));
-    }
-  }
-}
-
-void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>& out) {
-  if (cluster.has_zookeeper() || cluster.roles != RolesKind::kSeparate) return;
-  for (const BrokerOverride& one : cluster.per_broker) {
-    for (const auto& [name, value] : one.config) {
-      if (name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
-          name.starts_with("leader.imbalance.") || name.starts_with("unclean.leader.")) {
-        out.push_back(
-            fmt::format("the controllers decide by {}, and do not get it from \"per broker\"",
-                        printable(name)));
-      } else if (name == "min.insync.replicas" && cluster.elr) {
-        out.emplace_back(
-            "the controllers keep the ELR by the cluster's min.insync.replicas, so a lower one in "
-            "\"per broker\" can lose records; Kafka 4.1 ignores it there");
-      }
-    }
-  }
-}
 
 // An entry replaces all three values of its links.
 void add_replaced_links(const Network& network, const Roster* roster,
@@ -261,8 +151,8 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   for (const auto& [name, topic, key] : kInternalTopicConfigs) {
     const auto listed = std::ranges::find(model.topics, topic, &Topic::name);
     if (listed == model.topics.end() || listed->implied) continue;
-    const auto given = constant(std::string(name), {&config});
-    if (const auto own = constant(std::string(key), {&listed->config});
+    const auto given = constant_config(std::string(name), {&config});
+    if (const auto own = constant_config(std::string(key), {&listed->config});
         given && own && given != own)
       out.push_back(fmt::format(R"({} has no effect: "topics" lists {}, whose "{}" is {})", name,
                                 topic, key, *own));
@@ -524,24 +414,6 @@ void add_unread_changes(const Model& model, std::vector<std::string>& out) {
   }
 }
 
-void add_flush_interval(const Model& model, std::vector<std::string>& out) {
-  const auto sets = [](const ConfigMap& config, const std::string& name = "flush.ms") {
-    return config.contains(name) && constant(name, {&config}) != INT64_MAX;
-  };
-  bool set = sets(model.cluster.config, "log.flush.interval.ms");
-  for (const BrokerOverride& one : model.cluster.per_broker)
-    set |= sets(one.config, "log.flush.interval.ms");
-  for (const Topic& topic : model.topics) set |= sets(topic.config);
-  for (const Fault& fault : model.faults) {
-    if (const auto* change = fault.action.as<faults::ConfigChange>())
-      set |= sets(change->config) || sets(change->config, "log.flush.interval.ms");
-    if (const auto* create = fault.action.as<faults::CreateTopic>())
-      set |= sets(create->topic.config);
-  }
-  if (!set) return;
-  out.emplace_back("in Apache Kafka, flush.ms needs log.flush.scheduler.interval.ms");
-}
-
 }  // namespace
 
 std::vector<std::string> notices(const Model& model, const Roster* roster) {
@@ -562,13 +434,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_slowed_members(model, out);
   add_clock_jumps(model, out);
   add_compressed_values(model, out);
-  add_min_isr(model, out);
-  add_session_timeout(model.cluster, out);
-  add_fetch_wait(model.cluster, out);
-  add_capped_offsets_topic(model, out);
-  add_creator_of_internal_topics(model.cluster, out);
-  add_configs_of_controllers(model.cluster, out);
-  add_flush_interval(model, out);
+  add_config_notices(model, out);
   add_unread_changes(model, out);
 
   add_shared_outputs(model, out);

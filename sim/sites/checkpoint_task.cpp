@@ -25,17 +25,27 @@ void CheckpointTask::start() {
   const scenario::MirrorConfig& config = worker_.model.config;
   if (!config.emit_checkpoints) return;
   for (const std::string& group : groups_) {
-    worker_.every(seconds(config.emit_checkpoints_interval_s.value()), [this, &group] {
-      fetch_offsets(worker_.source_admin, group, [this, &group](const std::optional<Offsets>& all) {
-        for (const auto& [partition, offset] : all.value_or(Offsets{}))
-          emit(group, partition, offset);
-      });
+    const Duration interval = seconds(config.emit_checkpoints_interval_s.value());
+    worker_.every(interval, [this, &group, interval] {
+      emit_all(group, worker_.target.now() + std::min(interval, kAdminTimeout));
     });
     if (!config.sync_group_offsets) continue;
-    worker_.every(seconds(config.sync_group_offsets_interval_s.value()), [this, &group] {
-      raise_offsets(worker_.target_admin, group, translated(group), [](client::ErrorCode) {});
+    // MirrorMaker starts this timer when it has loaded its stores, so just after the other one.
+    worker_.after(seconds(1), [this, &group, &config] {
+      worker_.every(seconds(config.sync_group_offsets_interval_s.value()), [this, &group] {
+        raise_offsets(worker_.target_admin, group, translated(group), [](client::ErrorCode) {});
+      });
     });
   }
+}
+
+void CheckpointTask::emit_all(const std::string& group, Duration give_up_at) {
+  constexpr Duration kBackoff = milliseconds(500);
+  fetch_offsets(worker_.source_admin, group, [=, this, &group](const std::optional<Offsets>& all) {
+    if (!all && worker_.target.now() + kBackoff < give_up_at)
+      return worker_.after(kBackoff, [=, this, &group] { emit_all(group, give_up_at); });
+    for (const auto& [partition, offset] : all.value_or(Offsets{})) emit(group, partition, offset);
+  });
 }
 
 void CheckpointTask::copied(const TopicPartition& partition, const Sync& copy) {

@@ -37,6 +37,7 @@ class CheckpointTask {
  private:
   static constexpr int kSyncsInFlightMax = 10;
   void send_syncs();
+  void emit_all(const std::string& group, Duration give_up_at);
   void emit(const std::string& group, const TopicPartition& partition, Offset committed);
 
   Worker& worker_;

@@ -70,8 +70,8 @@ void SourceTask::follow(const PartitionCounts& partitions) {
 
 void SourceTask::go_on() {
   if (life_.broken || life_.polling || life_.steps > 0 || life_.bytes >= kBufferBytes) return;
-  for (const auto& [partition, copy] : std::exchange(life_.uncommitted, {}))
-    checkpoints_.copied(partition, copy);
+  for (const auto& [partition, copy] : life_.uncommitted) checkpoints_.copied(partition, copy);
+  if (!std::exchange(life_.uncommitted, {}).empty()) checkpoints_.flush_syncs();
   assign();
   if (life_.places.empty()) return;
   life_.polling = true;
@@ -107,14 +107,21 @@ std::optional<Offset> SourceTask::resume_at(const TopicPartition& partition) con
   const auto remote = worker_.target.partitions_of(topic.to);
   const auto index = static_cast<std::size_t>(partition.partition.value());
   if (index >= remote.size()) return std::nullopt;
-  const std::vector<Ledger::Record>& records =
-      worker_.target.ledger().log(remote[index]->ref).records;
-  for (auto at = records.rbegin(); at != records.rend(); ++at) {
-    if (workload::application_of(at->uid) == application_of(topic) &&
-        worker_.target.is_committed(*remote[index], at->offset))
-      return at->source_offset + 1;
+  const Ledger::Log& log = worker_.target.ledger().log(remote[index]->ref);
+  const auto is_own = [&](const Ledger::Record& one) {
+    return workload::application_of(one.uid) == application_of(topic);
+  };
+  const Ledger::Record* last = nullptr;
+  for (auto at = log.records.rbegin(); at != log.records.rend() && last == nullptr; ++at) {
+    if (is_own(*at) && worker_.target.is_committed(*remote[index], at->offset)) last = &*at;
   }
-  return std::nullopt;
+  // The stored offsets stay when the target loses the copies.
+  for (const auto& [record, held_until] : log.lost_records) {
+    if (is_own(record) && !record.aborted && record.visible != kForever &&
+        (last == nullptr || record.uid > last->uid))
+      last = &record;
+  }
+  return last == nullptr ? std::nullopt : std::optional(last->source_offset + 1);
 }
 
 void SourceTask::polled(const client::PollResult& result) {

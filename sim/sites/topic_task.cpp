@@ -12,6 +12,7 @@ TopicTask::TopicTask(Worker& worker, std::function<void(const PartitionCounts&)>
 void TopicTask::start() {
   refreshing_ = wanted_again_ = false;
   refresh();
+  give_up_at_ = give_up_at_ + kAdminTimeout;  // MirrorMaker's start has two steps that wait
   const scenario::MirrorConfig& config = worker_.model.config;
   worker_.every(seconds(config.refresh_topics_interval_s.value()), [this] { refresh(); });
   if (!config.sync_topic_configs) return;
@@ -24,6 +25,7 @@ void TopicTask::start() {
 
 void TopicTask::refresh() {
   wanted_again_ = std::exchange(refreshing_, true);
+  give_up_at_ = worker_.target.now() + kAdminTimeout;
   if (!wanted_again_) attempt();
 }
 
@@ -45,7 +47,11 @@ void TopicTask::ask_partitions(Line& admin,
   request->topics.reset();
   admin.call<client::AdminResult>(
       workload::admin_command(request), [this, done](const client::AdminResult& result) {
-        if (result.error != client::ErrorCode::kNone) return try_again();
+        if (result.error != client::ErrorCode::kNone) {
+          refreshing_ = wanted_again_ || worker_.target.now() < give_up_at_;
+          if (refreshing_) try_again();
+          return;
+        }
         PartitionCounts counts;
         for (const auto& topic : protocol::as<protocol::MetadataResponse>(*result.response).topics)
           counts[topic.name.value_or("")] = static_cast<std::int32_t>(topic.partitions.size());

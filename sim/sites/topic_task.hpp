@@ -18,7 +18,7 @@ class TopicTask {
   TopicTask(Worker& worker, std::function<void(const PartitionCounts&)> found);
 
   void start();
-  // It goes on until both clusters have answered and the target lacks nothing.
+  // It goes on until the target lacks nothing, or a cluster has not answered for kAdminTimeout.
   void refresh();
   [[nodiscard]] bool refreshing() const { return refreshing_; }
 
@@ -35,6 +35,7 @@ class TopicTask {
   Worker& worker_;
   std::function<void(const PartitionCounts&)> found_;
   bool refreshing_ = false, wanted_again_ = false;
+  Duration give_up_at_;
   std::map<std::string, Configs> synced_;  // by source topic
 };
 

@@ -11,6 +11,9 @@
 
 namespace logarium::sites {
 
+// MirrorMaker's admin.timeout.ms.
+inline constexpr Duration kAdminTimeout = seconds(60);
+
 struct Worker {
   struct Topic {
     std::string from, to;

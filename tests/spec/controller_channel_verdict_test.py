@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""A controller that is slow, silent or asked by a stopping broker has the effects that it has in
+Kafka. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import Case, producer, run
+
+TOPIC = {'name': 't', 'partitions': 3, 'config': {'min.insync.replicas': 2}}
+
+
+class SlowDisk(Case):
+    def slowed(self, by, *more):
+        slow = {'at': '5s', 'for': '50s', 'disk slow': {'target': 'controller', 'by': by}}
+        return run(topics=[TOPIC], clients=[producer(rate='20/s')], phases=[{'chaos': '60s'}],
+                   faults=[slow, *more])
+
+    def test_the_followers_replace_a_leader_that_syncs_for_longer_than_their_fetch_timeout(self):
+        result = self.slowed('30s', {'at': '20s', 'for': '20s', 'crash': 'broker(1)'})
+        self.assertEqual(result['counts']['controller changes'], 1)
+        self.wait(result, 'without_writes', 7, 10.5, '', 'broker.session.timeout.ms')
+
+    def test_a_shorter_sync_keeps_it(self):
+        self.assertEqual(self.slowed('100ms')['counts']['controller changes'], 0)
+
+
+class FormerController(Case):
+    def first_write(self, fault, start='15s'):
+        return run(topics=[TOPIC], clients=[producer(rate='20/s', start=start)],
+                   phases=[{'chaos': '60s'}],
+                   faults=[{'at': '5s', 'for': '50s', fault: 'controller'}])
+
+    def test_a_broker_without_producer_ids_asks_it_first(self):
+        """On Apache Kafka 4.4.0 the producer waited for the remaining 25 s of such a pause."""
+        cause = self.wait(self.first_write('pause'), 'without_writes', 29, 32, 'no producer id')
+        self.assertIn('the former controller', cause['text'])
+
+    def test_a_refused_connection_or_an_earlier_block_of_ids_costs_nothing(self):
+        for case in ('crash',), ('pause', '0s'):
+            self.assertEqual(self.first_write(*case)['availability']['without_writes'], [])
+
+
+class SecondSignal(Case):
+    def test_it_does_not_end_a_controlled_shutdown(self):
+        for first, second in ('stop', 'restart'), ('restart', 'restart'), ('restart', 'stop'):
+            result = run(topics=[TOPIC], clients=[producer(rate='20/s')], phases=[{'chaos': '60s'}],
+                         faults=[{'at': '5s', 'for': '30s', 'crash': 'majority'},
+                                 {'at': '6s', first: 'broker(1)'},
+                                 {'at': '10s', second: 'broker(1)',
+                                  **({'for': '5s'} if second == 'stop' else {})}])
+            self.assertEqual(result['verdict'], 'pass')
+            self.assertEqual(result['availability']['without_writes'], [], (first, second))
+
+
+class ZooKeeperMode(Case):
+    CLUSTER = {'metadata': 'zookeeper'}
+
+    def stopped_at(self, time):
+        return run(cluster=self.CLUSTER, topics=[{'name': 't', 'assignment': [[1, 2]]}],
+                   clients=[producer(rate='20/s')], phases=[{'chaos': '90s'}],
+                   faults=[{'at': '5s', 'for': '8s', 'stop': 'broker(2)'},
+                           {'at': time, 'for': '60s', 'stop': 'broker(1)'}])
+
+    def test_a_stopping_leader_cannot_add_a_follower_to_its_isr(self):
+        """Its three attempts take 10 s, and it is back 60 s after the signal."""
+        self.wait(self.stopped_at('10s'), 'without_writes', 48, 53, 'no leader')
+        self.assertEqual(self.stopped_at('16s')['availability']['without_writes'], [])
+
+    def test_one_check_moves_all_leaders_back(self):
+        config = {'leader.imbalance.check.interval.seconds': 30}
+        result = run(cluster={**self.CLUSTER, 'config': config}, phases=[{'chaos': '45s'}],
+                     topics=[{'name': 't', 'partitions': 3600}], clients=[producer(records=1)],
+                     faults=[{'at': '2s', 'restart': 'broker(2)'}])
+        self.assertEqual(result['counts']['leader changes'], 2400)
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -1,0 +1,82 @@
+#!/usr/bin/env python3
+"""A mirror starts, retries and stores its offsets as MirrorMaker 2 does. The producer sends 50
+records/s."""
+
+import unittest
+
+from sites_test import BILLING, OUTAGE, SHOP, SMALL, Case, two_sites
+
+DEFAULT_INTERVAL = {"emit.checkpoints.interval.seconds": 60}
+EXACTLY_ONCE = {"exactly.once.source.support": "enabled"}
+
+
+def move_at(time, **more):
+    return {"at": time, "fail over": {"from": "east", "to": "west", **more}}
+
+
+class Start(Case):
+    def rpo_records(self, cut_for):
+        faults = [{"at": "20s", "for": cut_for, "cut": {"from": "east", "to": "west"}},
+                  {"at": "30s", "for": "5s", "crash": "mirror(east-to-west)"}, move_at("260s")]
+        return self.counts(faults, {"clients": [SHOP]}, duration="400s",
+                           phases=[{"chaos": "270s"}])["rpo records"]
+
+    def test_without_its_source_it_waits_for_the_next_refresh(self):
+        self.assertAlmostEqual(self.rpo_records("180s"), 240 * 50, delta=100)
+        self.assertLess(self.rpo_records("100s"), 50)
+
+
+class Topics(Case):
+    def test_names_that_mirror_maker_leaves_out(self):
+        def mirrored(name, **mirror):
+            east = {"topics": [{"name": "orders"}, {"name": name}],
+                    "clients": [{"producer": {"topic": one, "records": 10}}
+                                for one in ("orders", name)]}
+            return self.counts([], east, mirror=mirror)["mirrored"]
+        self.assertEqual([mirrored(one) for one in ("east.a", "a.replica", "eastern.a")],
+                         [10, 10, 20])
+        self.assertEqual(mirrored("a.replica", **{"topics.exclude": "other"}), 20)
+
+
+class ExactlyOnce(Case):
+    def test_a_restart_does_not_repair_a_loss_at_the_target(self):
+        """The stale follower takes over at 30 s, without the copies from 5 s to 10 s."""
+        east = {"clients": [{"producer": {"topic": "orders", "rate": "50/s", "records": 500}}]}
+        west = {"cluster": {**SMALL, "brokers": 5,
+                            "config": {"unclean.leader.election.enable": True,
+                                       "broker.session.timeout.ms": 3000}},
+                "faults": [{"at": "5s", "for": "20s", "crash": "follower(east.orders-0)"},
+                           {"at": "20s", "crash": "leader(east.orders-0)"}]}
+        restart = {"at": "35s", "for": "1s", "crash": "mirror(east-to-west)"}
+        counts = self.counts([restart], east, west, config=EXACTLY_ONCE,
+                             phases=[{"chaos": "50s"}],
+                             expect={"verdict": "pass or explained loss"})
+        self.assertAlmostEqual(counts["never mirrored"], 250, delta=10)
+
+    def test_each_transaction_is_followed_by_an_offset_sync(self):
+        def read_twice(config):
+            east = {"clients": [{"producer": {"topic": "orders", "rate": "50/s", "records": 90}},
+                                BILLING]}
+            return self.counts([OUTAGE, move_at("25s")], east, config=config)["read twice"]
+        self.assertEqual(read_twice(EXACTLY_ONCE), 0)
+        self.assertEqual(read_twice({}), 89)
+
+
+class Checkpoints(Case):
+    def read_twice(self, east=None, offsets="checkpoints", **config):
+        """East is lost at 100 s, so about 2,000 records follow the checkpoint of 60 s."""
+        faults = [{**OUTAGE, "at": "100s"}, move_at("105s", offsets=offsets)]
+        return self.counts(faults, east, config={**DEFAULT_INTERVAL, **config}, duration="200s",
+                           phases=[{"chaos": "115s"}])["read twice"]
+
+    def test_a_sync_of_group_offsets_has_the_checkpoint_of_the_same_minute(self):
+        twice = self.read_twice(offsets="committed", **{"sync.group.offsets.enabled": True})
+        self.assertAlmostEqual(twice, 2050, delta=150)
+
+    def test_a_failover_of_the_coordinator_only_delays_one(self):
+        crash = {"at": "58s", "for": "20s", "crash": "coordinator(billing)"}
+        self.assertLess(self.read_twice({"faults": [crash]}), 2300)
+
+
+if __name__ == "__main__":
+    unittest.main()
