@@ -128,11 +128,12 @@ void Quorum::hold_or_dispatch(rpc::Port& port, Held input) {
 }
 
 // Kafka's leader syncs on its only thread, after it has answered the fetches that were waiting.
+// Until its first record is written, this one still serves those of earlier epochs.
 bool Quorum::takes_input() const {
   const Leader* leader = leading();
-  const bool syncs = leader != nullptr && leader->epoch_start &&
-                     store_.synced_end() < store_.end().offset &&
-                     options_.rules.on(Rule::kQuorumCountsSyncedOnly);
+  const bool syncs =
+      leader != nullptr && leader->epoch_start && store_.log_end() > *leader->epoch_start &&
+      store_.synced_end() < store_.end().offset && options_.rules.on(Rule::kQuorumCountsSyncedOnly);
   return !holding() && !syncs;
 }
 

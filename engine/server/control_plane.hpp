@@ -23,7 +23,7 @@ class ControlPlane {
    public:
     // The process checks its data directory against the id, and then calls identified().
     virtual void cluster_known(rpc::Port& port, const std::string& id) = 0;
-    virtual void controller_changed(rpc::Port& port, std::optional<NodeId> controller) = 0;
+    virtual void controller_changed(std::optional<NodeId> controller) = 0;
     virtual void registered(BrokerEpoch epoch) = 0;
     virtual void publish(rpc::Port& port, const metadata::ImageRef& image,
                          const metadata::Delta& delta) = 0;

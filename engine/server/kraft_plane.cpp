@@ -228,7 +228,7 @@ class KraftPlane final : public ControlPlane {
 
   void leader_changed(Call call, std::optional<NodeId> leader) {
     if (controller_) controller_->leader_changed(leader);
-    call.owner.controller_changed(call.port, leader);
+    call.owner.controller_changed(leader);
     directories_.set_controller(call.port, leader);
     if (!lifecycle_) return;
     call.owner.replica_manager()->set_controller(call.port, leader);

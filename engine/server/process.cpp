@@ -144,7 +144,7 @@ void Process::handler_timer_fired(rpc::Port& port, Cookie cookie) {
       forwarder_.on_timer(port, cookie);
       return;
     case HandlerAsk::kProducerIds:
-      producer_ids_.on_timer(port);
+      producer_ids_.on_timer(port, cookie);
       return;
     case HandlerAsk::kDirectories:
       plane_->on_timer({port, *this}, cookie);
@@ -261,18 +261,18 @@ void Process::route(rpc::Port& port, const rpc::Reply& reply) {
 void Process::route_to_handler(rpc::Port& port, const rpc::Reply& reply) {
   switch (static_cast<HandlerAsk>(reply.cookie.what)) {
     case HandlerAsk::kForward:
-      follow_forwarded(port, reply);
+      follow_forwarded(reply);
       forwarder_.on_reply(port, reply);
       return;
     case HandlerAsk::kProducerIds:
-      follow_forwarded(port, reply);
+      follow_forwarded(reply);
       producer_ids_.on_reply(port, reply);
       return;
     case HandlerAsk::kVerify:
       verifier_.on_reply(port, reply);
       return;
     case HandlerAsk::kAutoCreate:
-      follow_forwarded(port, reply);
+      follow_forwarded(reply);
       auto_topics_.on_reply(port, reply);
       return;
     case HandlerAsk::kDirectories:
@@ -322,26 +322,26 @@ void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome)
   replicas_->start(port);
 }
 
-void Process::controller_changed(rpc::Port& port, std::optional<NodeId> controller) {
+void Process::controller_changed(std::optional<NodeId> controller) {
   forwarding_.learn(controller);
-  aim_forwarding(port);
+  aim_forwarding();
 }
 
-void Process::follow_forwarded(rpc::Port& port, const rpc::Reply& reply) {
+void Process::follow_forwarded(const rpc::Reply& reply) {
   if (has_missed_controller(reply)) {
     forwarding_.lose();
   } else if (reply.from.node == forwarding_.get()) {
     forwarding_.keep();
   }
-  aim_forwarding(port);
+  aim_forwarding();
 }
 
 // In ZooKeeper mode Kafka uses this channel only for producer ids.
-void Process::aim_forwarding(rpc::Port& port) {
+void Process::aim_forwarding() {
   const auto for_clients = setup_->roles.zookeeper ? forwarding_.active() : forwarding_.get();
   forwarder_.set_controller(for_clients);
   auto_topics_.set_controller(for_clients);
-  producer_ids_.set_controller(port, forwarding_.get());
+  producer_ids_.set_controller(forwarding_.get());
 }
 
 void Process::registered(BrokerEpoch epoch) {

@@ -64,6 +64,7 @@ class Process final : private ControlPlane::Owner {
     return authenticator_ ? authenticator_->frame_limit(connection) : std::nullopt;
   }
   [[nodiscard]] metadata::ImageRef image() const { return image_; }
+  [[nodiscard]] bool lacks_producer_ids() const { return producer_ids_.asking(); }
   [[nodiscard]] std::optional<NodeId> forwards_to() const { return forwarding_.get(); }
 
  private:
@@ -86,8 +87,8 @@ class Process final : private ControlPlane::Owner {
   // Hands on one event of a machine; false when none has any.
   bool drain_machines(rpc::Port& port);
   void route(rpc::Port& port, const rpc::Reply& reply);
-  void follow_forwarded(rpc::Port& port, const rpc::Reply& reply);
-  void aim_forwarding(rpc::Port& port);
+  void follow_forwarded(const rpc::Reply& reply);
+  void aim_forwarding();
   void route_to_handler(rpc::Port& port, const rpc::Reply& reply);
   // process_requests.cpp
   void provide_topics(rpc::Port& port, const Message& request);
@@ -111,7 +112,7 @@ class Process final : private ControlPlane::Owner {
   void stop_plane(rpc::Port& port);
   // ControlPlane::Owner
   void cluster_known(rpc::Port& port, const std::string& id) override;
-  void controller_changed(rpc::Port& port, std::optional<NodeId> controller) override;
+  void controller_changed(std::optional<NodeId> controller) override;
   void registered(BrokerEpoch epoch) override;
   void publish(rpc::Port& port, const metadata::ImageRef& image,
                const metadata::Delta& delta) override;

@@ -1,6 +1,7 @@
 #include "engine/server/producer_ids.hpp"
 
 #include <memory>
+#include <utility>
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -19,11 +20,6 @@ std::shared_ptr<protocol::InitProducerIdResponse> refuse(protocol::ErrorCode err
 }
 
 }  // namespace
-
-void ProducerIds::set_controller(rpc::Port& port, std::optional<NodeId> controller) {
-  controller_ = controller;
-  if (!waiting_.empty()) ask_for_block(port);
-}
 
 void ProducerIds::handle(rpc::Port& port, const rpc::Request& request) {
   if (waiting_.size() >= kWaitingMax) {
@@ -50,14 +46,20 @@ void ProducerIds::serve(rpc::Port& port) {
     response->producer_epoch = 0;
     port.answer(id, std::move(response));
   }
-  if (!waiting_.empty()) ask_for_block(port);
+  if (waiting_.empty()) {
+    port.step.timers().cancel(hold_timer_);
+    return;
+  }
+  if (!port.step.timers().armed(hold_timer_))
+    hold_timer_ = port.step.arm(kHoldMax, handler_cookie(HandlerAsk::kProducerIds, kHoldTimer));
+  ask_for_block(port);
 }
 
 void ProducerIds::ask_for_block(rpc::Port& port) {
   if (asking_) return;
   asking_ = true;
   if (!controller_ || !epoch_) {
-    port.step.arm(kRetryBackoff, handler_cookie(HandlerAsk::kProducerIds, 0));
+    port.step.arm(kRetryBackoff, handler_cookie(HandlerAsk::kProducerIds, kRetryTimer));
     return;
   }
   auto request = std::make_shared<protocol::AllocateProducerIdsRequest>();
@@ -78,12 +80,18 @@ void ProducerIds::on_reply(rpc::Port& port, const rpc::Reply& reply) {
       return;
     }
   }
-  port.step.arm(kRetryBackoff, handler_cookie(HandlerAsk::kProducerIds, 0));
+  port.step.arm(kRetryBackoff, handler_cookie(HandlerAsk::kProducerIds, kRetryTimer));
 }
 
-void ProducerIds::on_timer(rpc::Port& port) {
-  asking_ = false;
-  if (!waiting_.empty()) ask_for_block(port);
+void ProducerIds::on_timer(rpc::Port& port, Cookie cookie) {
+  if (cookie.value == kRetryTimer) {
+    asking_ = false;
+    return ask_for_block(port);
+  }
+  for (const rpc::RequestId id : std::exchange(waiting_, {})) {
+    if (port.inbound.waiting(id))
+      port.answer(id, refuse(protocol::ErrorCode::kCoordinatorLoadInProgress));
+  }
 }
 
 void ProducerIds::describe(StateVisitor& v) const {

@@ -104,6 +104,7 @@ std::optional<NodeId> ServerNode::controller_id() const {
 std::optional<note::BrokerState> ServerNode::broker_state() const {
   return process_ ? process_->plane().broker_state() : std::nullopt;
 }
+bool ServerNode::lacks_producer_ids() const { return process_ && process_->lacks_producer_ids(); }
 std::optional<NodeId> ServerNode::forwards_to() const {
   return process_ ? process_->forwards_to() : std::nullopt;
 }

@@ -90,6 +90,7 @@ class ServerNode : public Node {
   [[nodiscard]] const rpc::Caller* caller(ConnectionId connection) const;
   // The committed metadata this process acts by; null before the first.
   [[nodiscard]] std::shared_ptr<const metadata::Image> image() const;
+  [[nodiscard]] bool lacks_producer_ids() const;
   // The controller that it asks for producer ids. That may be a former one.
   [[nodiscard]] std::optional<NodeId> forwards_to() const;
 

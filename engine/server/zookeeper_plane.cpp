@@ -83,7 +83,7 @@ class ZooKeeperPlane final : public ControlPlane {
             [&](const event::ClusterKnown& e) { owner.cluster_known(port, e.id); },
             [&](const event::Registered& e) { owner.registered(e.epoch); },
             [&](const event::ControllerChanged& e) {
-              owner.controller_changed(port, e.controller);
+              owner.controller_changed(e.controller);
               owner.replica_manager()->set_controller(port, e.controller);
             },
             [&](const event::Metadata& e) {

@@ -150,6 +150,7 @@ class ImpactFinder {
           fmt::format("; {} has restarted and waits for its old session to expire", node);
     if (!cause.session.empty() && !cause.peer) reason.text += fmt::format("; {}", cause.session);
     if (!cause.detail.empty()) reason.text += fmt::format(": {}", cause.detail);
+    if (!cause.effect.empty()) reason.text += fmt::format("; {}", cause.effect);
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)
       reason.text =

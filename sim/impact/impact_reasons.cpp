@@ -26,7 +26,7 @@ bool is_behind_transaction(Why why) {
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
   return a.why == b.why && a.node == b.node && a.peer == b.peer && a.via == b.via &&
-         a.step == b.step && a.detail == b.detail &&
+         a.step == b.step && a.detail == b.detail && a.effect == b.effect &&
          (a.error == b.error || a.why == Why::kRetryBackoff || a.why == Why::kMemberDied);
 }
 

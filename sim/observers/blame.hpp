@@ -94,7 +94,8 @@ struct Clues {
     bool of_producer = false;  // a lookup of the transaction coordinator
   };
   std::map<NodeIndex, Refusal> refusals;
-  std::map<NodeIndex, Instant> id_answers;  // each client's last response to InitProducerId
+  // Each client's last response to InitProducerId, unless its broker lacked ids.
+  std::map<NodeIndex, Instant> id_answers;
   struct RefusedCommits {
     Instant last;
     std::int64_t in_a_row = 0;
@@ -167,6 +168,8 @@ class Blame {
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
   // The partitions of this id's unfinished transaction in which nothing can be committed.
   [[nodiscard]] std::vector<PartitionRef> blocking(const std::string& transactional_id) const;
+  // Why that broker, or without one any, gets no block of producer ids. Empty if nothing is amiss.
+  [[nodiscard]] std::optional<Cause> without_ids(std::optional<NodeIndex> broker) const;
   // What keeps happening to the client's requests, if `cause` is only its consequence.
   [[nodiscard]] Cause or_setback(NodeIndex client, Cause cause) const;
 
@@ -218,7 +221,6 @@ class Blame {
   [[nodiscard]] Cause leaderless(const PartitionState& partition, bool successor) const;
   // Adds that a fault keeps the leader from changing its ISR, if one does.
   [[nodiscard]] Cause with_frozen_isr(Cause cause, NodeIndex leader) const;
-  [[nodiscard]] std::optional<Cause> former_controller(std::optional<NodeIndex> broker) const;
   [[nodiscard]] Cause of_lookup(const Request& request) const;
   [[nodiscard]] std::optional<Cause> absent_follower(const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;

@@ -324,10 +324,10 @@ std::optional<Cause> Blame::deferred(const history::Reader& reader, Request requ
     request.blocker = library(request.client)->read_blocker({}, now);
     cause = in_step(of_coordinator(request, reader.group), Cause::Step::kJoin);
   }
-  if (is_new || !cause.detail.empty() || cause.why == Why::kUnknown) return cause;
-  cause.detail = what == Deferred::kPollForCoordinator
-                     ? "meanwhile each poll blocks for its whole timeout"
-                     : "the owner checks its position with the new leader only after that";
+  if (is_new || cause.why == Why::kUnknown) return cause;
+  cause.effect = what == Deferred::kPollForCoordinator
+                     ? "until then each poll blocks for its whole timeout"
+                     : "until then the owner does not check its position with the new leader";
   return cause;
 }
 

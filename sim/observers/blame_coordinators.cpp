@@ -138,6 +138,20 @@ const ConsumerConfig* Blame::consumer_config(NodeIndex client) const {
 }
 
 // `key`: the group or the transactional id.
+std::optional<Cause> Blame::without_ids(std::optional<NodeIndex> broker) const {
+  for (const NodeIndex node : scene_.driver.roster().brokers) {
+    const server::ServerNode* server = checkers::server_at(scene_.world, node);
+    if (broker.value_or(node) != node || server == nullptr || !server->lacks_producer_ids())
+      continue;
+    if (without_controller({})) return Cause{Why::kNoIdBlock};
+    const std::optional<NodeId> id = server->forwards_to();
+    const std::optional<NodeIndex> asked = id ? scene_.state.server_index(*id) : std::nullopt;
+    if (asked && asked != scene_.driver.watch().controller() && silent(node, *asked))
+      return Cause{Why::kFormerController, asked};
+  }
+  return std::nullopt;
+}
+
 Cause Blame::of_coordinator(Request request, const std::string& key) const {
   const bool of_group = request.blocker.role != client::Blocker::Role::kTransactionCoordinator;
   request.partition = home(of_group ? group::kOffsetsTopic : txn::kStateTopic, key);
@@ -158,6 +172,9 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   request.replicated = true;
   Cause cause = follow(request);
   if (request.partition == nullptr) return cause;
+  if (!of_group && cause.error == protocol::ErrorCode::kCoordinatorLoadInProgress &&
+      leader_of(*request.partition))
+    cause = without_ids(leader_of(*request.partition)).value_or(cause);
   // After a timeout the client may ask this broker again who the coordinator is.
   if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   const bool down = is_leader_away(cause.why) || cause.why == Why::kNoLeader;

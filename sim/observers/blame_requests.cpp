@@ -407,16 +407,6 @@ std::optional<Cause> Blame::gives_up_early(const Request& request) const {
   return Cause{timeouts.connecting ? Why::kConnectsTimeOut : Why::kRequestsTimeOut, {}, advice};
 }
 
-// Empty unless the broker still asks a former controller, which does not answer, for producer ids.
-std::optional<Cause> Blame::former_controller(std::optional<NodeIndex> broker) const {
-  const server::ServerNode* server = broker ? checkers::server_at(scene_.world, *broker) : nullptr;
-  const std::optional<NodeId> id = server == nullptr ? std::nullopt : server->forwards_to();
-  const std::optional<NodeIndex> asked = id ? scene_.state.server_index(*id) : std::nullopt;
-  if (!asked || asked == scene_.driver.watch().controller() || !silent(*broker, *asked))
-    return std::nullopt;
-  return Cause{Why::kFormerController, asked};
-}
-
 // The client needs metadata, a coordinator or a producer id, for which it may ask any broker.
 Cause Blame::of_lookup(const Request& request) const {
   const client::Blocker& blocker = request.blocker;
@@ -462,12 +452,10 @@ Cause Blame::of_lookup(const Request& request) const {
       return {Why::kSlowNetwork, any};
   }
   if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
-  // A broker without ids does not refuse the request, but holds it.
   if (const auto answer = clues_.id_answers.find(request.client);
       answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
     return {Why::kNoProducerId};
-  if (without_controller({})) return {Why::kNoIdBlock};
-  return former_controller(asked).value_or(Cause{Why::kNoProducerId});
+  return without_ids(asked).value_or(Cause{Why::kNoProducerId});
 }
 
 // The cluster could serve the client, which waits for reasons of its own.

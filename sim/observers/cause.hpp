@@ -220,6 +220,7 @@ struct Cause {
   // A literal about the session of `node`. Unlike `detail` it makes no other cause: a wait has that
   // of the last look.
   std::string_view session = {};
+  std::string_view effect = {};  // a literal: how a cause elsewhere holds this party up
 
   bool operator==(const Cause&) const = default;
 };

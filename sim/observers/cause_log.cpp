@@ -280,12 +280,11 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
       on_offset_commit(scene, event.node, NodeIndex(event.origin.node), *message);
     if (api == protocol::ApiKey::kInitProducerId &&
         protocol::is<protocol::InitProducerIdResponse>(*message)) {
-      clues_.id_answers[event.node] = event.time;
-      if (scene.world.application(event.node) == nullptr) {
-        on_producer_id(event.node,
-                       protocol::as<protocol::InitProducerIdResponse>(*message).error_code,
-                       event.time);
-      }
+      const auto error = protocol::as<protocol::InitProducerIdResponse>(*message).error_code;
+      if (error != protocol::ErrorCode::kCoordinatorLoadInProgress)
+        clues_.id_answers[event.node] = event.time;
+      if (scene.world.application(event.node) == nullptr)
+        on_producer_id(event.node, error, event.time);
     }
     const std::pair to{NodeIndex(event.origin.node), api};
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
@@ -445,7 +444,9 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
   std::erase_if(producer_ids_, [&](const auto& one) {
     const auto& [client, last] = one;
     const bool over = last.error == protocol::ErrorCode::kNone || now - last.at > kRefusalHolds;
-    const Cause cause{Why::kRefused, {}, {}, last.error, {}, Cause::Step::kTransaction};
+    Cause cause{Why::kRefused, {}, {}, last.error, {}, Cause::Step::kTransaction};
+    if (last.error == protocol::ErrorCode::kCoordinatorLoadInProgress)
+      cause = blame.without_ids({}).value_or(cause);
     add({Party::Kind::kProducerId, client.value()},
         over ? Cause{} : blame.or_setback(client, cause), now);
     return over;

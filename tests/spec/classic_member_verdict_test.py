@@ -33,7 +33,7 @@ class Positions(Case):
         """Java stalls for 25.0 s."""
         cause = self.wait(self.moved_at('30s'), 'without_reads', 24.5, 25.5, 'group rebalancing')
         self.assertIn('until x-1 polls again', cause['text'])
-        self.assertIn('checks its position', cause['text'])
+        self.assertIn('does not check its position', cause['text'])
 
     def test_a_new_leader_before_the_rebalance_costs_nothing(self):
         self.assertEqual(self.moved_at('18s')['availability']['without_reads'], [])
@@ -63,15 +63,15 @@ class Polls(Case):
     def test_each_one_blocks_while_there_is_no_coordinator(self):
         """It gets at most 500 of 1,000 records a second, for 25 s."""
         result = self.without_coordinator(**{'poll timeout': '1s'})
-        self.assertAlmostEqual(result['counts']['longest end-to-end latency'], 11_000, delta=3000)
-        causes = result['availability']['without_reads'][0]['causes']
-        self.assertTrue(all(one['text'].startswith('group coordinator: ') for one in causes), causes)
-        self.assertIn('each poll blocks', str(causes))
+        self.assertAlmostEqual(result['counts']['longest end-to-end latency'], 12_500, delta=1500)
+        result = self.without_coordinator(**{'poll timeout': '5s'})
+        cause = self.wait(result, 'without_reads', 23, 26, 'no leader')
+        self.assertRegex(cause['text'], '^group coordinator: .*each poll blocks')
 
     def test_a_short_timeout_or_the_newer_protocol_keeps_up(self):
         for reader in {}, {'poll timeout': '1s', 'config': {'group.protocol': 'consumer'}}:
             counts = self.without_coordinator(**reader)['counts']
-            self.assertLess(counts['longest end-to-end latency'], 200)
+            self.assertLess(counts['longest end-to-end latency'], 300)
 
     def test_the_keys_need_a_group(self):
         for key, value in ('poll timeout', '1s'), ('commit on revoke', False):

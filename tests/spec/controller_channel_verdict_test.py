@@ -25,14 +25,19 @@ class SlowDisk(Case):
 
 
 class FormerController(Case):
-    def first_write(self, fault, start='15s'):
-        return run(topics=[TOPIC], clients=[producer(rate='20/s', start=start)],
+    def first_write(self, fault, start='15s', **more):
+        return run(topics=[TOPIC], clients=[producer(rate='20/s', start=start, **more)],
                    phases=[{'chaos': '60s'}],
                    faults=[{'at': '5s', 'for': '50s', fault: 'controller'}])
 
     def test_a_broker_without_producer_ids_asks_it_first(self):
         """On Apache Kafka 4.4.0 the producer waited for the remaining 25 s of such a pause."""
         cause = self.wait(self.first_write('pause'), 'without_writes', 29, 32, 'no producer id')
+        self.assertIn('the former controller', cause['text'])
+
+    def test_a_transaction_coordinator_does_too(self):
+        result = self.first_write('pause', **{'transaction duration': '1s'})
+        cause = self.wait(result, 'without_commits', 29, 32, 'no producer id')
         self.assertIn('the former controller', cause['text'])
 
     def test_a_refused_connection_or_an_earlier_block_of_ids_costs_nothing(self):

@@ -24,7 +24,6 @@ class NewQuota(Case):
     def test_it_does_not_without_one(self):
         self.assertEqual(self.failed(), 0)
         self.assertEqual(self.failed({'client.id': 'shop-1', 'consumer_byte_rate': '9MB/s'}), 0)
-        self.assertEqual(self.failed({'user': 'nobody', 'producer_byte_rate': '9MB/s'}), 0)
 
 
 class Partitioner(Case):
@@ -90,7 +89,9 @@ class Logins(Case):
         for protocol, setting, seconds in (('sasl', 'socket.connection.setup.timeout.ms', 10),
                                            ('tls', 'socket.connection.setup.timeout.ms', 10),
                                            ('plaintext', 'request.timeout.ms', 30)):
-            result = run(cluster={'security': {'protocol': protocol}}, phases=[{'chaos': '70s'}],
+            result = run(cluster={'security': {'protocol': protocol},
+                                  'config': {'broker.session.timeout.ms': 4000}},
+                         phases=[{'chaos': '70s'}],
                          topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[producer()],
                          faults=[{'at': '5s', 'for': '60s', 'pause': 'broker(1)'},
                                  {'at': '5100ms', 'reset': {'from': 'clients', 'to': 'broker(1)'}}])

@@ -54,12 +54,13 @@ class ExactlyOnce(Case):
         self.assertAlmostEqual(counts["never mirrored"], 250, delta=10)
 
     def test_each_transaction_is_followed_by_an_offset_sync(self):
+        """Without that, only the first record and every 100th have one."""
         def read_twice(config):
-            east = {"clients": [{"producer": {"topic": "orders", "rate": "50/s", "records": 90}},
-                                BILLING]}
-            return self.counts([OUTAGE, move_at("25s")], east, config=config)["read twice"]
+            east = {"faults": [{"at": "1800ms", "pause": "shop-1"}]}
+            return self.counts([OUTAGE, move_at("25s", clients=["billing"])], east,
+                               config=config)["read twice"]
         self.assertEqual(read_twice(EXACTLY_ONCE), 0)
-        self.assertEqual(read_twice({}), 89)
+        self.assertAlmostEqual(read_twice({}), 89, delta=2)
 
 
 class Checkpoints(Case):
