@@ -87,7 +87,7 @@ class Transactions(Case):
 class Logins(Case):
     def test_the_setup_timeout_frees_a_new_connection_from_a_hung_broker(self):
         for protocol, setting, seconds in (('sasl', 'socket.connection.setup.timeout.ms', 10),
-                                           ('tls', 'socket.connection.setup.timeout.ms', 10),
+                                           ('ssl', 'socket.connection.setup.timeout.ms', 10),
                                            ('plaintext', 'request.timeout.ms', 30)):
             result = run(cluster={'security': {'protocol': protocol},
                                   'config': {'broker.session.timeout.ms': 4000}},

@@ -56,7 +56,7 @@ class ExactlyOnce(Case):
     def test_each_transaction_is_followed_by_an_offset_sync(self):
         """Without that, only the first record and every 100th have one."""
         def read_twice(config):
-            east = {"faults": [{"at": "1800ms", "pause": "shop-1"}]}
+            east = {"faults": [{"at": "1800ms", "pause": "client(shop-1)"}]}
             return self.counts([OUTAGE, move_at("25s", clients=["billing"])], east,
                                config=config)["read twice"]
         self.assertEqual(read_twice(EXACTLY_ONCE), 0)
