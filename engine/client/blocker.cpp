@@ -136,6 +136,7 @@ Blocker Consumer::coordinator_blocker(const Outlook& view) const {
   const auto* classic = std::get_if<Membership>(&group_->place);
   if (classic != nullptr && classic->joining() && out.kind == Blocker::Kind::kResponse)
     out.rebalance_timeout_ms = config_.max_poll_interval_ms;
+  out.unread_join = group_->unread_join.has_value();
   out.heartbeats = classic != nullptr && classic->has_session();
   out.commits_first = group_->commits.has(OffsetCommits::Purpose::kRebalance);
   return out;

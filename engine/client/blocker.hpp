@@ -64,6 +64,7 @@ struct Blocker {
   bool closes = false;               // a consumer that was told to stop waits for its last commit
   bool all_acks = false;             // the unanswered Produce of a real client has acks=all
   Deferred deferred = Deferred::kNo;
+  bool unread_join = false;  // the response to its JoinGroup waits for a busy application
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

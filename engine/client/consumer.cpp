@@ -297,7 +297,10 @@ void Consumer::answer_poll(Context& c) {
   if (empty && waiting_->deadline > c.now()) return;
   for (PollError& error : errors_) result->errors.push_back(std::move(error));
   errors_.clear();
-  if (group_ && !result->batches.empty()) result->group = group_->last_place;
+  if (group_ && !result->batches.empty()) {
+    result->group = group_->last_place;
+    group_->records_first = false;
+  }
   c.step().act(Answer{waiting_->id, std::move(result)});
   waiting_.reset();
 }

@@ -210,6 +210,7 @@ class Consumer {
   [[nodiscard]] std::shared_ptr<const PollResult> take_changes();
   void remember_place();
   [[nodiscard]] bool holds_back() const { return lacks_offset() || gives_up_all(); }
+  [[nodiscard]] bool has_records() const;
   [[nodiscard]] bool lacks_offset() const;
   [[nodiscard]] bool gives_up_all() const;
   void ask_committed(Context& c, const std::vector<std::uint32_t>& slots);

@@ -87,6 +87,7 @@ void GroupSide::describe(StateVisitor& v) const {
   if (pattern) visit(v, "pattern", pattern->text());
   if (unread_join) visit(v, "unread join", unread_join->cookie.value);
   visit(v, "preparation", preparation);
+  if (records_first) visit(v, "records first", records_first);
   visit(v, "changes", changes.size());
   visit(v, "given up", given_up.size());
   visit(v, "error", error);

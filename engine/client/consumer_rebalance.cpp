@@ -142,7 +142,8 @@ void Consumer::drop_given_up(Context& c) {
 }
 
 // The same for a member of the newer protocol (KIP-848): it gives partitions up before it takes new
-// ones, and then acknowledges.
+// ones, and then acknowledges. Java's poll handles one event of its background thread for each of
+// the three steps, and returns the records that it has in between.
 bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
   GroupSide& g = *group_;
   if (member.subscribed() && member.generation() < 0) {
@@ -158,6 +159,8 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
     if (g.preparation == Preparation::kReading) commit_periodically(c);
     return false;
   }
+  g.records_first = g.records_first && has_records();
+  if (g.records_first) return false;
   const std::vector<TopicPartition> owned = assigned();
   std::vector<TopicPartition> revoked = without(owned, *wanted);
   switch (g.preparation) {
@@ -167,6 +170,7 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
         set_flow(*find(partition), Pause::Flow::kStopped);
       }
       g.leaving = std::move(revoked);
+      g.records_first = !g.leaving.empty();
       g.preparation = Preparation::kCommitting;
       if (config_.enable_auto_commit) {
         const Duration rebalance_timeout = milliseconds(config_.max_poll_interval_ms);
@@ -176,6 +180,7 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
     case Preparation::kCommitting:
       if (g.commits.has(Purpose::kRebalance)) return false;
       g.preparation = Preparation::kReady;
+      g.records_first = !g.leaving.empty();
       tell_given_up(std::exchange(g.leaving, {}));
       return g.changes.empty();
     case Preparation::kReady:
@@ -185,6 +190,14 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
   if (!revoked.empty()) return true;  // the coordinator wants more by now
   take_over(c, without(*wanted, owned));
   member.reconciled(c, g.link);
+  return false;
+}
+
+bool Consumer::has_records() const {
+  for (const Fetched& one : fetched_) {
+    const Partition& p = partitions_[one.slot];
+    if (p.state == State::kFetching && p.generation == one.generation) return true;
+  }
   return false;
 }
 

@@ -51,6 +51,7 @@ struct GroupSide {
   enum class Preparation : std::uint8_t { kReading, kCommitting, kReady };
   Preparation preparation = Preparation::kReading;
   std::vector<TopicPartition> leaving;  // given up after kCommitting (KIP-848)
+  bool records_first = false;  // the next step of that waits until a poll has returned records
   // Told with the next poll's answer; the poll after it says that they are dealt with.
   std::vector<OwnershipChange> changes;
   std::vector<TopicPartition> given_up;  // dropped with that poll; ascending

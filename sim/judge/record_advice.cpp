@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/some_of.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/judge/producer_settings.hpp"
@@ -24,6 +25,8 @@ using history::Skip;
 
 constexpr const char* kRetention = "retention";
 constexpr const char* kOffsetsRetention = "offsets.retention.minutes";
+constexpr std::int64_t kSessionTimeoutMax =
+    1'800'000;  // the default of group.max.session.timeout.ms
 
 std::int64_t skipped_for(const Records::Consumer& one, Skip why) {
   return one.account.skipped_by[static_cast<std::size_t>(why)];
@@ -138,6 +141,24 @@ class RecordAdviser {
                                          : "had been lost with records of __consumer_offsets"));
     }
     outcome_.remarks.insert(outcome_.remarks.end(), notes.begin(), notes.end());
+  }
+
+  void add_busy_joins() {
+    std::map<std::int64_t, std::vector<std::string>> members;  // by session timeout
+    for (const auto& [node, session_ms] : run_.clients().busy_joins()) {
+      members[session_ms].push_back(printable(run_.world().name(node)));
+      const std::int64_t longer = std::min(beyond_run(session_ms, 1), kSessionTimeoutMax);
+      if (longer > session_ms && outcome_.counts.at("delivered twice") > 0) {
+        advise_client("delivered twice", node.value(), "session.timeout.ms", text(session_ms),
+                      text(longer), "session");
+      }
+    }
+    for (const auto& [session_ms, names] : members) {
+      outcome_.remarks.push_back(fmt::format(
+          "expelled in a rebalance: {}; a cooperative member sends no heartbeat between its "
+          "JoinGroup and its next poll, and its processing took longer than session.timeout.ms={}",
+          some_of(names, 3), session_ms));
+    }
   }
 
   void add_missed_deletions() {
@@ -337,6 +358,7 @@ void add_record_advice(Outcome& outcome, const Run& run, const Evidence& evidenc
   RecordAdviser adviser(outcome, run);
   adviser.add_removals(evidence);
   adviser.add_resets();
+  adviser.add_busy_joins();
   adviser.add_missed_deletions();
   adviser.add_deleted_files();
   adviser.add_timeouts();

@@ -332,6 +332,8 @@ class Blame {
   [[nodiscard]] Cause of_takeover(const history::Reader& reader, NodeIndex owner,
                                   const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> deferred(const history::Reader& reader, Request request) const;
+  [[nodiscard]] std::optional<Cause> unvalidated(const history::Reader& reader, NodeIndex client,
+                                                 const PartitionState& partition) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> late_high_watermark(const PartitionState& partition,
                                                          const checkers::ReplicaState& follower,

@@ -17,6 +17,9 @@ namespace {
 
 using protocol::ErrorCode;
 
+constexpr std::string_view kNoValidation =
+    "until then the owner does not check its position with the new leader";
+
 // Whether records are kept from the consumer by more than an ordinary fetch or its own speed.
 bool withholds(const Cause& cause, NodeIndex consumer) {
   if (cause.why == Why::kFetchWait) return !cause.advice.setting.empty();
@@ -249,10 +252,9 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
       request.blocker = {};
     }
     const Cause cause = of_fetch(id, request);
-    // The Java client then sends no request, so the error is that of its last fetch.
-    if (reader.joins && is_of_leader_change(cause) && real_->joining(client, reader.group))
-      request.blocker.deferred = client::Blocker::Deferred::kPositionForRebalance;
-    if (auto later = deferred(reader, request)) return *later;
+    if (auto later =
+            is_of_leader_change(cause) ? unvalidated(reader, client, partition) : std::nullopt)
+      return *later;
     if (cause.why != Why::kNoFetch) return cause;
     const auto commit = history_.commit_waiters().find(
         {history::Committer::Kind::kOffsets, client.value(), reader.group});
@@ -309,6 +311,22 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   return usual ? Cause{Why::kBusy} : work;
 }
 
+// What keeps a real member from its new leader. The Java client sends no request meanwhile, so the
+// wire shows only the error of its last fetch.
+std::optional<Cause> Blame::unvalidated(const history::Reader& reader, NodeIndex client,
+                                        const PartitionState& partition) const {
+  if (!reader.joins) return std::nullopt;
+  std::optional<Cause> cause = without_coordinator(reader);
+  if (cause) {
+    cause = in_step(*cause, Cause::Step::kJoin);
+    cause->via = home(group::kOffsetsTopic, reader.group)->ref;
+  } else if (real_->joining(client, reader.group)) {
+    cause = of_group(reader, partition);
+  }
+  if (cause) cause->effect = kNoValidation;
+  return cause;
+}
+
 // Empty if the partition itself keeps its owner waiting, or nothing is put off.
 std::optional<Cause> Blame::deferred(const history::Reader& reader, Request request) const {
   using Deferred = client::Blocker::Deferred;
@@ -326,8 +344,8 @@ std::optional<Cause> Blame::deferred(const history::Reader& reader, Request requ
   }
   if (is_new || cause.why == Why::kUnknown) return cause;
   cause.effect = what == Deferred::kPollForCoordinator
-                     ? "until then each poll blocks for its whole timeout"
-                     : "until then the owner does not check its position with the new leader";
+                     ? R"(until then each poll blocks for its whole "poll timeout")"
+                     : kNoValidation;
   return cause;
 }
 

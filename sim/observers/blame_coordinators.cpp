@@ -143,11 +143,14 @@ std::optional<Cause> Blame::without_ids(std::optional<NodeIndex> broker) const {
     const server::ServerNode* server = checkers::server_at(scene_.world, node);
     if (broker.value_or(node) != node || server == nullptr || !server->lacks_producer_ids())
       continue;
-    if (without_controller({})) return Cause{Why::kNoIdBlock};
+    if (const std::optional<Cause> none = without_controller({}))
+      return none->why == Why::kSlowDisk ? *none : Cause{Why::kNoIdBlock};
     const std::optional<NodeId> id = server->forwards_to();
     const std::optional<NodeIndex> asked = id ? scene_.state.server_index(*id) : std::nullopt;
-    if (asked && asked != scene_.driver.watch().controller() && silent(node, *asked))
+    if (!asked) continue;
+    if (asked != scene_.driver.watch().controller() && silent(node, *asked))
       return Cause{Why::kFormerController, asked};
+    if (auto cause = slow(*asked)) return cause;
   }
   return std::nullopt;
 }

@@ -194,6 +194,9 @@ void ClientFeed::on_server_note(const Scene& scene, NodeIndex node, const Note& 
       history_.compacted(compacted->partition, compacted->next);
   } else if (const auto* commit = note.get_if<note::OffsetCommitted>()) {
     if (commit->generation < Generation(0)) on_reset(scene, node, *commit);
+  } else if (const auto* rebalance = note.get_if<note::RebalanceStarted>()) {
+    if (rebalance->reason == note::RebalanceReason::kSessionExpired)
+      on_expired(scene, rebalance->member);
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});

@@ -51,6 +51,8 @@ class ClientFeed {
   // Where a group went back to records that it had got, and why it had no committed offset.
   using Rereads = std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip>;
   [[nodiscard]] const Rereads& rereads() const { return rereads_; }
+  // The members whose session ended while they were too busy to complete a join, with its timeout.
+  [[nodiscard]] const std::map<NodeIndex, std::int64_t>& busy_joins() const { return busy_joins_; }
   // Ends the waits for markers and aborted records in the partition.
   void skip_invisible(const checkers::ClusterState& state, PartitionRef ref);
 
@@ -120,6 +122,7 @@ class ClientFeed {
   void read_again(Rewind& rewind, NodeIndex node, Instant now);
   void end_loop(Rewind& rewind);
   void end_rewind(NodeIndex node, const note::CommitAcked& commit, Instant now);
+  void on_expired(const Scene& scene, MemberRef member);
   void follow_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   [[nodiscard]] history::Committer committer(NodeIndex member) const;
@@ -145,6 +148,7 @@ class ClientFeed {
   std::map<std::pair<GroupRef, PartitionRef>, Offset> checkpoints_;
   std::map<std::pair<history::ReaderId, PartitionRef>, Rewind> rewinds_;
   Rereads rereads_;
+  std::map<NodeIndex, std::int64_t> busy_joins_;
   std::set<NodeIndex> crash_loops_;  // members, until they commit
   Delivered to_anybody_;
   std::vector<Delivered> to_reader_;            // by ReaderId

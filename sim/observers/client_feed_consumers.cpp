@@ -216,6 +216,15 @@ std::vector<NodeIndex> ClientFeed::crashing() const {
   return out;
 }
 
+void ClientFeed::on_expired(const Scene& scene, MemberRef member) {
+  const std::optional<NodeIndex> node = scene.groups.node_of(member);
+  if (!node || scene.world.paused(*node)) return;
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(*node));
+  if (library != nullptr && library->setup() != nullptr &&
+      library->read_blocker({}, scene.world.clock(*node).monotonic).unread_join)
+    busy_joins_[*node] = std::get<ConsumerConfig>(library->setup()->config).session_timeout_ms;
+}
+
 // A poll counts as late from its limit on, because it may never end.
 void ClientFeed::follow_poll(const Scene& scene, NodeIndex node, Client& client) {
   history::Reader& reader = history_.reader(*client.reader);

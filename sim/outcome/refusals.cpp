@@ -262,6 +262,14 @@ std::optional<IdleFault::Kind> never_carried_out(const Run& run,
   return out;
 }
 
+// The admin client sends a request again that had no answer within its request.timeout.ms.
+bool was_repeated(const Run& run, CommandId command) {
+  const Duration timeout = milliseconds(ClientConfig().request_timeout_ms);
+  return std::ranges::any_of(run.driver().late_answers(), [&](const scenario::LateAnswer& late) {
+    return late.command == command && late.answered - late.asked > timeout;
+  });
+}
+
 void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
   const auto same = std::find_if(refusals.begin(), refusals.end(), [&](const Refusal& other) {
     return other.action == refusal.action && other.error == refusal.error &&
@@ -334,9 +342,13 @@ std::vector<Refusal> refusals_of(const Run& run) {
     for (const CommandId command : run.driver().outcomes()[i].commands) {
       const auto answer = answer_to(run, i, command);
       if (!answer || answer->error == ErrorCode::kNone) continue;
+      std::string message = answer->message;
+      if (was_repeated(run, command))
+        message += fmt::format("{}an attempt that timed out may have succeeded",
+                               message.empty() ? "" : " But ");
       add_refusal(out, {.action = words_of(action),
                         .error = std::string(protocol::name_of(answer->error)),
-                        .message = answer->message,
+                        .message = message,
                         .for_good = topic_in_use && !done_later(run, action, command)});
     }
   }

@@ -20,6 +20,17 @@ class SlowDisk(Case):
         self.assertEqual(result['counts']['controller changes'], 1)
         self.wait(result, 'without_writes', 7, 10.5, '', 'broker.session.timeout.ms')
 
+    def test_it_is_named_behind_a_producer_id(self):
+        slow = {'at': '5s', 'for': '30s', 'disk slow': {'target': 'controllers', 'by': '400ms'}}
+        result = run(clients=[producer(start='15s')], faults=[slow])
+        self.wait(result, 'without_writes', 1, 5, 'slow disk')
+
+    def test_a_short_fetch_timeout_has_a_note(self):
+        for timeout_ms, noted in (500, True), (600, False):
+            result = run(cluster={'config': {'controller.quorum.fetch.timeout.ms': timeout_ms}},
+                         clients=[producer()])
+            self.assertEqual('holds a fetch' in str(result['remarks']), noted)
+
     def test_a_shorter_sync_keeps_it(self):
         self.assertEqual(self.slowed('100ms')['counts']['controller changes'], 0)
 
@@ -39,6 +50,15 @@ class FormerController(Case):
         result = self.first_write('pause', **{'transaction duration': '1s'})
         cause = self.wait(result, 'without_commits', 29, 32, 'no producer id')
         self.assertIn('the former controller', cause['text'])
+
+    def test_the_refusal_of_a_repeated_request_is_qualified(self):
+        def remarks(*faults, partitions):
+            grow = {'at': '15s', 'add partitions': {'topic': 't', 'partitions': partitions}}
+            return str(run(topics=[TOPIC], clients=[producer()], phases=[{'chaos': '80s'}],
+                           faults=[*faults, grow])['remarks'])
+        isolated = {'at': '5s', 'for': '60s', 'cut': {'from': 'controller'}}
+        self.assertIn('may have succeeded', remarks(isolated, partitions=9))
+        self.assertNotIn('may have succeeded', remarks(partitions=3))
 
     def test_a_refused_connection_or_an_earlier_block_of_ids_costs_nothing(self):
         for case in ('crash',), ('pause', '0s'):

@@ -78,13 +78,13 @@ TEST_CASE("a request to the controller times out after one interval, and is retr
   CHECK(broker.waits_for(1, 4'000));
 }
 
-TEST_CASE("a new controller does not shorten the pause after a timeout") {
-  for (const std::int64_t elected_ms : {1'000, 3'000}) {
+TEST_CASE("the controller that is known at a timeout gets the next request, after a full pause") {
+  for (const auto& [elected_ms, asked_ms] : {std::pair(1'000, 4'000), std::pair(3'000, 8'000)}) {
     UnansweredBroker broker;
     broker.run_to(elected_ms);
     broker.elect(2);
-    CHECK_FALSE(broker.waits_for(2, 3'999));
-    CHECK(broker.waits_for(2, 4'000));
+    CHECK_FALSE(broker.waits_for(2, asked_ms - 1));
+    CHECK(broker.waits_for(2, asked_ms));
   }
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A classic member does its work for the group inside poll(), as the Java client does. The figures
+"""A member does its work for the group inside poll(), as the Java client does. The figures
 in the docstrings are from its version 4.4.0, with `--clients java`. Finds the program in
 $LOGARIUM."""
 
@@ -94,9 +94,9 @@ class Revocations(Case):
 
 
 class Joins(Case):
-    def slow(self, session_ms, assignor):
+    def slow(self, session_ms, assignor, *options):
         config = {'session.timeout.ms': session_ms, 'heartbeat.interval.ms': 1000}
-        return run(topics=[{'name': 't', 'partitions': 4}],
+        return run(*options, topics=[{'name': 't', 'partitions': 4}],
                    phases=[{'chaos': '70s'}, {'heal': 'all'}, {'quiesce': '90s'}],
                    clients=[producer(rate='20/s'),
                             member(name='w', processing={'per poll': '10s'}, config=config,
@@ -105,13 +105,35 @@ class Joins(Case):
 
     def test_a_busy_cooperative_member_loses_its_session(self):
         """Java's is expelled too, and 602 records are delivered twice."""
-        result = self.slow(6000, 'cooperative-sticky')
+        result = self.slow(6000, 'cooperative-sticky', '--explain')
         self.assertEqual(result['verdict'], 'pass')
         self.assertGreater(result['counts']['delivered twice'], 100)
+        self.assertRegex(str(result['remarks']), 'expelled in a rebalance: w-1;.*ms=6000')
+        tried, = [one for one in result['count_experiments'] if 'session.timeout.ms' in str(one)]
+        self.assertEqual(tried['after'], 0)
 
     def test_a_longer_session_or_an_eager_assignor_prevents_that(self):
         for case in (15_000, 'cooperative-sticky'), (6000, 'range'):
-            self.assertEqual(self.slow(*case)['counts']['delivered twice'], 0)
+            result = self.slow(*case)
+            self.assertEqual(result['counts']['delivered twice'], 0)
+            self.assertNotIn('expelled', str(result['remarks']))
+
+
+class NewerProtocol(Case):
+    def rebalance_s(self, work, **more):
+        config = {'group.protocol': 'consumer'}
+        result = run(topics=[{'name': 't', 'partitions': 6}], phases=[{'chaos': '40s'}],
+                     clients=[producer(keys={'uniform': [0, 9999]}),
+                              member(name='w', processing={'per poll': work}, config=config, **more),
+                              member(name='y', start='15s', config=config, **more)])
+        self.assertEqual(result['counts']['delivered twice'], 0)
+        return result['counts']['longest rebalance'] / 1000
+
+    def test_a_busy_member_needs_three_polls_to_give_partitions_up(self):
+        """Java takes 15.1 s with manual commits, and 15.2 s with automatic ones."""
+        for more in MANUAL, {}:
+            self.assertAlmostEqual(self.rebalance_s('4s', **more), 15, delta=0.5)
+            self.assertAlmostEqual(self.rebalance_s('1ms', **more), 5, delta=0.5)
 
 
 if __name__ == '__main__':
