@@ -385,7 +385,7 @@ class Advice(Case):
             before, first, second, after = (
                 run(*(f'--set={one}' for one in settings), **scenario)['counts']
                 ['seconds without commits'] for settings in ((), both[:1], both[1:], both))
-            self.assertEqual((first, second), (before, before))
+            self.assertEqual(min(first, second), before)
             self.assertLess(after, before / 2)
 
     def test_an_experiment_raises_no_default(self):

@@ -56,8 +56,8 @@ class FormerController(Case):
             grow = {'at': '15s', 'add partitions': {'topic': 't', 'partitions': partitions}}
             return str(run(topics=[TOPIC], clients=[producer()], phases=[{'chaos': '80s'}],
                            faults=[*faults, grow])['remarks'])
-        isolated = {'at': '5s', 'for': '60s', 'cut': {'from': 'controller'}}
-        self.assertIn('may have succeeded', remarks(isolated, partitions=9))
+        lost = {'api': 'CreatePartitions', 'messages': 'response', 'silent': True, 'count': 1}
+        self.assertIn('may have succeeded', remarks({'at': '5s', 'filter': lost}, partitions=9))
         self.assertNotIn('may have succeeded', remarks(partitions=3))
 
     def test_a_refused_connection_or_an_earlier_block_of_ids_costs_nothing(self):

@@ -109,7 +109,7 @@ class Joins(Case):
         self.assertEqual(result['verdict'], 'pass')
         self.assertGreater(result['counts']['delivered twice'], 100)
         self.assertRegex(str(result['remarks']), 'expelled in a rebalance: w-1;.*ms=6000')
-        tried, = [one for one in result['count_experiments'] if 'session.timeout.ms' in str(one)]
+        tried, = [one for one in result['record_experiments'] if 'session.timeout.ms' in str(one)]
         self.assertEqual(tried['after'], 0)
 
     def test_a_longer_session_or_an_eager_assignor_prevents_that(self):
@@ -125,7 +125,7 @@ class NewerProtocol(Case):
         result = run(topics=[{'name': 't', 'partitions': 6}], phases=[{'chaos': '40s'}],
                      clients=[producer(keys={'uniform': [0, 9999]}),
                               member(name='w', processing={'per poll': work}, config=config, **more),
-                              member(name='y', start='15s', config=config, **more)])
+                              member(name='y', start='16s', config=config, **more)])
         self.assertEqual(result['counts']['delivered twice'], 0)
         return result['counts']['longest rebalance'] / 1000
 
