@@ -56,7 +56,7 @@ constexpr Row<P> kProducer[] = {
     {"send.buffer.bytes", &P::send_buffer_bytes, kLong, "131072", "-1..2147483647",
      "In a simulation, the bytes that reach one broker per round trip; -1 for 3 MiB."},
     {"max.block.ms", &P::max_block_ms, kLong, "60000", "0..",
-     "How long a record may wait for memory or metadata."},
+     "How long a record may wait for memory or metadata, and a transactional call for its end."},
     {"delivery.timeout.ms", &P::delivery_timeout_ms, kLong, "120000", "0..",
      "Time limit for reporting a record's success or failure after it is sent."},
     {"max.request.size", &P::max_request_size, kLong, "1048576", "0..",

@@ -414,6 +414,13 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     if (const auto& all = history_.partitions_of(writer.topic); !all.empty())
       refusal.advice = message_limit(producer, *scene_.state.find(all.front()));
   }
+  // A copier's offsets have timed out, and now its consumer waits for the same coordinator.
+  if (const ConsumerConfig* member = consumer_config(producer);
+      member != nullptr && refusal.error == ErrorCode::kRequestTimedOut && !timed_out) {
+    const auto at = library(producer)->read_blocker({}, scene_.world.clock(producer).monotonic);
+    const Cause group = of_coordinator({producer, at, nullptr, &member->client}, member->group_id);
+    if (!is_vague(group) && group.why != Why::kNoMetadata) return group;
+  }
   // A copier's consumer may be a member at the former coordinator only.
   if (const ConsumerConfig* member = consumer_config(producer);
       member != nullptr && refusal.error == ErrorCode::kUnknownMemberId) {

@@ -44,6 +44,12 @@ std::vector<const Impact::Reason*> main_reasons(const Impact::Wait& wait) {
     const bool matters = shown.empty() || reason.lasted * 5 >= wait.total || advises;
     if (matters && shown.size() < kReasonsShown) shown.push_back(&reason);
   }
+  // A short cause with a setting must not stand beside longer ones that are left out.
+  for (const Impact::Reason& reason : wait.reasons) {
+    if (shown.size() < kReasonsShown && reason.lasted > shown.back()->lasted * 2 &&
+        !std::ranges::contains(shown, &reason))
+      shown.insert(std::ranges::upper_bound(shown, &reason), &reason);
+  }
   return shown;
 }
 

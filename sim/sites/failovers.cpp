@@ -44,6 +44,7 @@ bool Failovers::apply(const scenario::SiteFault& fault) {
       remark(move,
              "has no checkpoint, so it continues at its own offsets there, or as auto.offset.reset "
              "says");
+    if (!translates && !client_of(move.traveller).group.empty()) remark_if_without_offsets(move);
     if (was_changed(move))
       remark(move,
              "has the members and topics of the file there, without what join, leave or subscribe "
@@ -51,6 +52,15 @@ bool Failovers::apply(const scenario::SiteFault& fault) {
     give_offsets(move, i + 1, offsets);
   }
   return moves_.size() > first;
+}
+
+void Failovers::remark_if_without_offsets(const Move& move) {
+  Site& site = sites_[move.to];
+  fetch_offsets(site.line(site.run().driver().roster().admin), client_of(move.traveller).group,
+                [=, this](const std::optional<Offsets>& offsets) {
+                  if (offsets && offsets->empty())
+                    remark(move, "has no committed offsets there, so auto.offset.reset decides");
+                });
 }
 
 void Failovers::leave(const Move& move) {

@@ -38,6 +38,7 @@ class Failovers {
     bool arriving = false;
     bool early = false;  // it has arrived before its start
   };
+  void remark_if_without_offsets(const Move& move);
   void leave(const Move& move);
   // Whether a fault has changed its group at the site that it leaves.
   [[nodiscard]] bool was_changed(const Move& move) const;

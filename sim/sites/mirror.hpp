@@ -38,6 +38,7 @@ class Mirror {
     client::ErrorCode error;
   };
   [[nodiscard]] const std::vector<Failure>& failures() const { return failures_; }
+  [[nodiscard]] const TopicTask& topics() const { return topics_; }
 
  private:
   void reconcile();

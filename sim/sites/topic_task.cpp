@@ -11,6 +11,7 @@ TopicTask::TopicTask(Worker& worker, std::function<void(const PartitionCounts&)>
 
 void TopicTask::start() {
   refreshing_ = wanted_again_ = false;
+  starting_ = true;
   refresh();
   give_up_at_ = give_up_at_ + kAdminTimeout;  // MirrorMaker's start has two steps that wait
   const scenario::MirrorConfig& config = worker_.model.config;
@@ -49,7 +50,8 @@ void TopicTask::ask_partitions(Line& admin,
       workload::admin_command(request), [this, done](const client::AdminResult& result) {
         if (result.error != client::ErrorCode::kNone) {
           refreshing_ = wanted_again_ || worker_.target.now() < give_up_at_;
-          if (refreshing_) try_again();
+          if (refreshing_) return try_again();
+          if (starting_ && !failed_start_) failed_start_ = worker_.target.now();
           return;
         }
         PartitionCounts counts;
@@ -96,6 +98,7 @@ void TopicTask::compare(const PartitionCounts& source, const PartitionCounts& ta
           workload::admin_command(workload::create_partitions(topic.to, wanted)));
     }
   }
+  starting_ = false;
   found_(ready);
   refreshing_ = lacking || wanted_again_;
   if (refreshing_) try_again();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "sim/sites/worker.hpp"
@@ -21,6 +22,8 @@ class TopicTask {
   // It goes on until the target lacks nothing, or a cluster has not answered for kAdminTimeout.
   void refresh();
   [[nodiscard]] bool refreshing() const { return refreshing_; }
+  // When a start first ended without an answer, so that nothing was copied until a refresh.
+  [[nodiscard]] std::optional<Duration> failed_start() const { return failed_start_; }
 
  private:
   using Configs = std::map<std::string, std::string>;
@@ -35,7 +38,9 @@ class TopicTask {
   Worker& worker_;
   std::function<void(const PartitionCounts&)> found_;
   bool refreshing_ = false, wanted_again_ = false;
+  bool starting_ = false;  // no answer since start()
   Duration give_up_at_;
+  std::optional<Duration> failed_start_;
   std::map<std::string, Configs> synced_;  // by source topic
 };
 

@@ -45,6 +45,13 @@ std::map<std::string, std::int64_t> counts_of(const run::SitesOutcome& across) {
 }
 
 void add_failures(const Mirror& mirror, Outcome& out) {
+  if (const std::optional<Duration> at = mirror.topics().failed_start()) {
+    const scenario::Mirror& model = mirror.worker().model;
+    out.remarks.push_back(fmt::format(
+        "{} gave up its start at {} s, since a cluster did not answer; it copied nothing until its "
+        "next refresh (refresh.topics.interval.seconds={}), a restart or the heal",
+        model.title(), in_seconds(*at, 1), model.config.refresh_topics_interval_s.value()));
+  }
   if (mirror.failures().empty()) return;
   const Mirror::Failure& first = mirror.failures().front();
   out.remarks.push_back(fmt::format(

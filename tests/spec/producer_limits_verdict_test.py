@@ -71,6 +71,17 @@ class Transactions(Case):
         self.assertEqual(ends('12s'), [0, 1])
         self.assertEqual(ends('7s'), [1, 0])
 
+    def test_the_cause_of_such_a_timeout_is_named(self):
+        topics = [{'name': name, 'assignment': [[1, 2]]}
+                  for name in ('in', 'out', '__transaction_state')]
+        result = run(topics=[*topics, {'name': '__consumer_offsets', 'assignment': [[3]]}],
+                     clients=[producer('in', rate='20/s'),
+                              copier(**{'producer config': {'max.block.ms': 2000}})],
+                     phases=[{'chaos': '70s'}],
+                     faults=[{'at': '20s', 'for': '40s',
+                              'cut': {'from': 'broker(3)', 'to': 'clients'}}])
+        self.wait(result, 'without_commits', 39, 50, 'not reached')
+
     def test_all_partitions_wait_while_one_is_added(self):
         refusal = {'api': 'AddPartitionsToTxn', 'versions': '0..3',
                    'error': 'COORDINATOR_NOT_AVAILABLE'}

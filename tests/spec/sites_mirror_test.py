@@ -15,27 +15,38 @@ def move_at(time, **more):
 
 
 class Start(Case):
-    def rpo_records(self, cut_for):
+    def restarted(self, cut_for):
         faults = [{"at": "20s", "for": cut_for, "cut": {"from": "east", "to": "west"}},
                   {"at": "30s", "for": "5s", "crash": "mirror(east-to-west)"}, move_at("260s")]
-        return self.counts(faults, {"clients": [SHOP]}, duration="400s",
-                           phases=[{"chaos": "270s"}])["rpo records"]
+        out = self.result(two_sites(faults, {"clients": [SHOP]}, duration="400s",
+                                    phases=[{"chaos": "270s"}]))
+        return out["counts"]["rpo records"], "gave up its start" in str(out["remarks"])
 
     def test_without_its_source_it_waits_for_the_next_refresh(self):
-        self.assertAlmostEqual(self.rpo_records("180s"), 240 * 50, delta=100)
-        self.assertLess(self.rpo_records("100s"), 50)
+        records, noted = self.restarted("180s")
+        self.assertAlmostEqual(records, 240 * 50, delta=100)
+        self.assertTrue(noted)
+
+    def test_it_goes_on_if_its_source_returns_in_time(self):
+        records, noted = self.restarted("100s")
+        self.assertLess(records, 50)
+        self.assertFalse(noted)
 
 
 class Topics(Case):
-    def test_names_that_mirror_maker_leaves_out(self):
-        def mirrored(name, **mirror):
-            east = {"topics": [{"name": "orders"}, {"name": name}],
-                    "clients": [{"producer": {"topic": one, "records": 10}}
-                                for one in ("orders", name)]}
-            return self.counts([], east, mirror=mirror)["mirrored"]
-        self.assertEqual([mirrored(one) for one in ("east.a", "a.replica", "eastern.a")],
-                         [10, 10, 20])
-        self.assertEqual(mirrored("a.replica", **{"topics.exclude": "other"}), 20)
+    def beside_orders(self, name, **mirror):
+        east = {"topics": [{"name": "orders"}, {"name": name}],
+                "clients": [{"producer": {"topic": one, "records": 10}} for one in ("orders", name)]}
+        out = self.result(two_sites([], east, mirror=mirror))
+        return out["counts"]["mirrored"], "since Kafka 4.4" in str(out)
+
+    def test_the_default_exclusion(self):
+        self.assertEqual(self.beside_orders("a.replica"), (10, False))
+        self.assertEqual(self.beside_orders("a.replica", **{"topics.exclude": "b"}), (20, False))
+
+    def test_a_name_that_starts_with_the_source_has_a_note(self):
+        self.assertEqual(self.beside_orders("east.a"), (20, True))
+        self.assertEqual(self.beside_orders("eastern.a"), (20, False))
 
 
 class ExactlyOnce(Case):
@@ -73,6 +84,13 @@ class Checkpoints(Case):
     def test_a_sync_of_group_offsets_has_the_checkpoint_of_the_same_minute(self):
         twice = self.read_twice(offsets="committed", **{"sync.group.offsets.enabled": True})
         self.assertAlmostEqual(twice, 2050, delta=150)
+
+    def test_a_group_without_synced_offsets_has_a_note(self):
+        for synced in True, False:
+            config = {"sync.group.offsets.enabled": synced,
+                      "sync.group.offsets.interval.seconds": 3}
+            out = self.result(two_sites([OUTAGE, move_at("25s", offsets="committed")], config=config))
+            self.assertEqual("has no committed offsets" in str(out["remarks"]), not synced)
 
     def test_a_failover_of_the_coordinator_only_delays_one(self):
         crash = {"at": "58s", "for": "20s", "crash": "coordinator(billing)"}

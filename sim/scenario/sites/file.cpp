@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "engine/base/printable.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/notices.hpp"
@@ -96,7 +97,14 @@ std::string explain(const Sites& sites) {
 std::vector<std::string> notices(const Sites& sites) {
   std::vector<std::string> out;
   std::vector<Model> models = sites.models();
-  static_cast<void>(add_topics(sites, models));
+  for (const Flow& flow : add_topics(sites, models).flows) {
+    const Mirror& mirror = sites.mirrors[flow.mirror];
+    if (mirror.config.keeps_names() || !flow.from.starts_with(mirror.from + '.')) continue;
+    out.push_back(printable(fmt::format(
+        "since Kafka 4.4, MirrorMaker does not copy {}, which starts with the name of its source; "
+        "{} does, like earlier versions",
+        flow.from, mirror.title())));
+  }
   for (const Model& model : models) {
     for (const std::string& notice : notices(model)) out.push_back(model.name + ": " + notice);
   }

@@ -241,8 +241,7 @@ bool copies(const Mirror& mirror, const std::string& topic) {
   return (mirror.topics.empty() || any_matches(mirror.topics, topic)) &&
          !any_matches(mirror.exclude, topic) && !is_housekeeping(topic) &&
          (!mirror.exclude.empty() || !topic.ends_with(".replica")) &&
-         (mirror.config.keeps_names() ||
-          (!came_from(topic, mirror.to) && !came_from(topic, mirror.from)));
+         (mirror.config.keeps_names() || !came_from(topic, mirror.to));
 }
 
 std::string remote_topic(const Mirror& mirror, const std::string& topic) {
