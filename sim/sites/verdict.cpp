@@ -305,6 +305,7 @@ Outcome judge(const SitesRun& run, const run::Evidence& evidence) {
       std::ranges::all_of(across.sites, [](const Outcome& site) { return site.ready.has_value(); });
   const Duration wait = began ? measure_recovery(run, copies, across) : Duration{};
   for (const std::string& remark : run.failovers().remarks()) out.remarks.push_back(remark);
+  out.remarks.append_range(scenario::mirror_notices(run.plan().model, run.plan().layout));
   for (std::string& idle : run.idle_faults()) out.remarks.push_back(std::move(idle));
   finish_outcome(run.plan().model.expect, std::move(across), {unrest, wait}, out);
   return out;

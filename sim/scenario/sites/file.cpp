@@ -94,10 +94,9 @@ std::string explain(const Sites& sites) {
   return out;
 }
 
-std::vector<std::string> notices(const Sites& sites) {
+std::vector<std::string> mirror_notices(const Sites& sites, const Layout& layout) {
   std::vector<std::string> out;
-  std::vector<Model> models = sites.models();
-  for (const Flow& flow : add_topics(sites, models).flows) {
+  for (const Flow& flow : layout.flows) {
     const Mirror& mirror = sites.mirrors[flow.mirror];
     if (mirror.config.keeps_names() || !flow.from.starts_with(mirror.from + '.')) continue;
     out.push_back(printable(fmt::format(
@@ -105,6 +104,12 @@ std::vector<std::string> notices(const Sites& sites) {
         "{} does, like earlier versions",
         flow.from, mirror.title())));
   }
+  return out;
+}
+
+std::vector<std::string> notices(const Sites& sites) {
+  std::vector<Model> models = sites.models();
+  std::vector<std::string> out = mirror_notices(sites, add_topics(sites, models));
   for (const Model& model : models) {
     for (const std::string& notice : notices(model)) out.push_back(model.name + ": " + notice);
   }

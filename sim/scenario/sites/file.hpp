@@ -11,6 +11,8 @@
 
 namespace logarium::scenario {
 
+struct Layout;
+
 [[nodiscard]] Model model_of(Sites sites);
 // Unspecified when it adds to the findings.
 [[nodiscard]] Model read_sites(const json::Value& file, Findings& findings);
@@ -20,6 +22,8 @@ void check(Sites& sites, Findings& findings);
 [[nodiscard]] std::string write(const Sites& sites);
 [[nodiscard]] std::string explain(const Sites& sites);
 [[nodiscard]] std::vector<std::string> notices(const Sites& sites);
+// Those of them that belong to no site.
+[[nodiscard]] std::vector<std::string> mirror_notices(const Sites& sites, const Layout& layout);
 [[nodiscard]] std::vector<std::string> rules_switched_off(const Sites& sites);
 [[nodiscard]] Sites with_rules_on(Sites sites);
 // A property of MirrorMaker applies to all mirrors, any other setting to each site that has it.
