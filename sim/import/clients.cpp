@@ -43,6 +43,18 @@ void settle_sizes(Facts& facts) {
   }
 }
 
+// Only a rack that a broker has is copied.
+void add_rack(const std::string& rack, Facts& facts, Properties& config) {
+  if (rack.empty()) return;
+  const auto has_it = [&rack](const auto& broker) { return broker.second.rack == rack; };
+  if (is_legal_name(rack) && std::ranges::any_of(facts.brokers, has_it)) {
+    config.emplace("client.rack", rack);
+  } else {
+    facts.notes.add(Notes::Kind::kLeftOut,
+                    "client.rack, which is not the name of a rack in the scenario");
+  }
+}
+
 void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scenario::Client>& out) {
   constexpr std::int64_t kKeyMax = 999'999;
   const auto is_uneven = [](const auto& topic) { return !topic.second.partition_shares.empty(); };
@@ -59,9 +71,10 @@ void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scena
   }
   Properties base;
   if (facts.transactional) base["transactional.id"] = "any";
+  Properties given = facts.producer_config.value_or(Properties{});
+  if (given.contains("partitioner.rack.aware")) add_rack(facts.producer_rack, facts, given);
   const Properties config =
-      compatible_configs(scenario::ConfigKind::kProducer, base,
-                         facts.producer_config.value_or(Properties{}), facts.notes);
+      compatible_configs(scenario::ConfigKind::kProducer, base, given, facts.notes);
   settle_sizes(facts);
   for (const auto& [name, topic] : facts.topics) {
     if (metadata::is_internal(name)) continue;
@@ -91,18 +104,6 @@ void assume_groups(Facts& facts) {
     group.member_count = 2;
     subscribe_to_all(facts, group);
     facts.notes.add(Notes::Kind::kAssumed, "groups of 2 members that read all topics", id);
-  }
-}
-
-// Only a rack that a broker has is copied.
-void add_rack(const std::string& rack, Facts& facts, Properties& config) {
-  if (rack.empty()) return;
-  const auto has_it = [&rack](const auto& broker) { return broker.second.rack == rack; };
-  if (is_legal_name(rack) && std::ranges::any_of(facts.brokers, has_it)) {
-    config.emplace("client.rack", rack);
-  } else {
-    facts.notes.add(Notes::Kind::kLeftOut,
-                    "client.rack, which is not the name of a rack in the scenario");
   }
 }
 

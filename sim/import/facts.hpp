@@ -122,6 +122,7 @@ struct Facts {
   bool knows_groups = false;  // a source has listed them, even if there are none
   std::map<std::string, GroupFacts> groups;
   std::optional<Properties> producer_config;
+  std::string producer_rack;                    // client.rack
   bool transactional = false;                   // the producers
   std::map<std::string, GroupFacts> consumers;  // by group.id; "" for all groups
   bool librdkafka = false;                      // some clients use it

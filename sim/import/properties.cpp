@@ -230,6 +230,8 @@ bool add_clients(const Entries& entries, const std::string& file, Facts& facts) 
     // A client's log prints "null" for a config that is not set.
     const std::string id = take_value(producer->given, "transactional.id");
     if (!id.empty() && id != "null") facts.transactional = true;
+    if (std::string rack = take_value(producer->given, "client.rack"); !rack.empty())
+      facts.producer_rack = std::move(rack);
     add_client(ConfigKind::kProducer, *producer, *facts.producer_config, facts.notes);
     facts.notes.add(Notes::Kind::kMapped, "all producers get the configs of", file);
   }

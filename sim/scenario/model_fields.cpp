@@ -330,7 +330,7 @@ void Client::fields_of(int which, Visitor& v) {
          commit_on_revoke);
   v.number({"poll timeout",
             "The argument of poll(); a classic member without a coordinator blocks that long."},
-           poll_timeout, kWork);
+           poll_timeout, {Unit::kDuration, 0, kWork.greatest, Draws::kOnce});
   v.object({"processing", "Time that a member takes to process the records of a poll."},
            bound(processing));
   v.word({"from",

@@ -75,10 +75,11 @@ class GroupConsumerApplication : public Application {
   }
   // The time between its last poll and the next one, as far as it is known; 0 while it polls.
   [[nodiscard]] Duration poll_gap(Instant now) const {
-    return idle() ? Duration{} : (done_at_ == kNever ? now : std::max(now, done_at_)) - polled_at_;
+    if (task_ == Task::kPolling) return {};
+    return (done_at_ == kNever ? now : std::max(now, done_at_)) - polled_at_;
   }
   [[nodiscard]] Duration since_poll(Instant now) const {
-    return idle() ? Duration{} : now - polled_at_;
+    return task_ == Task::kPolling ? Duration{} : now - polled_at_;
   }
   // The last stretch of processing between two polls, with its end as far as it is known.
   struct Stretch {

@@ -182,6 +182,29 @@ def test_buffer_holds_as_many_compressed_records_as_in_the_java_producer():
     check(abs(predicted - measured) < 250, f'failed records: {predicted}, {measured}')
 
 
+@with_each(True, False)
+def test_a_long_cooperative_rebalance_costs_what_it_does_with_java_consumers(commit_on_revoke):
+    """It lasts from 12 s to 30 s, and the leader of a partition that stays moves at 20 s."""
+    def member(topic, **more):
+        return {'consumer': {'name': f'of-{topic}-{len(more)}', 'group': 'billing', 'topics': topic,
+                             'assignor': 'cooperative-sticky', **more}}
+    manual = {'commit': 'after processing', 'commit on revoke': commit_on_revoke}
+    changes = {'topics': [TOPIC, {'name': 'slow'}, {'name': 'shared', 'partitions': 2}],
+               'clients': [PRODUCER, {'producer': {'topic': 'slow', 'start': '10s', 'records': 1}},
+                           {'producer': {'topic': 'shared', 'keys': {'uniform': [0, 99]}}},
+                           member('orders'), member('slow', processing={'per poll': '20s'}),
+                           member('shared', **manual), member('shared', start='12s', **manual)],
+               'faults': [{'at': '20s',
+                           'move leader': {'partition': 'orders-0', 'to': 'broker(2)'}}],
+               'phases': [{'chaos': '40s'}, {'heal': 'all'}, {'quiesce': '60s'}]}
+    for options in (), ('--clients', 'java', '--kafka-home', home()):
+        outcome = run(*options, **changes)
+        wait = outcome['availability']['without_reads'][0]
+        check(wait['topic'] == 'orders' and 8 < wait['total_s'] < 12, wait)
+        says(wait['causes'][0]['text'], 'does not check its position')
+        same(outcome['counts']['delivered twice'] > 300, not commit_on_revoke)
+
+
 def test_deleted_topic_stalls_a_classic_group_as_long_as_with_java_consumers():
     members = {'consumer': {'group': 'billing', 'topics': ['orders', 'old'], 'count': 2,
                             'config': {'max.poll.interval.ms': 10_000}}}

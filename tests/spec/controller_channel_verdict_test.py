@@ -91,6 +91,20 @@ class ZooKeeperMode(Case):
         self.wait(self.stopped_at('10s'), 'without_writes', 48, 53, 'no leader')
         self.assertEqual(self.stopped_at('16s')['availability']['without_writes'], [])
 
+    def test_a_stopping_broker_does_not_follow_the_partitions_that_it_has_handed_over(self):
+        """It cannot hand b over, so its shutdown takes 10 s."""
+        def fetches(**handover):
+            probe = {'from': 'broker(1)', 'to': 'broker(2)', 'api': 'Fetch', 'messages': 'request',
+                     'by': '1ms'}
+            result = run(cluster=self.CLUSTER, clients=[producer()], phases=[{'chaos': '30s'}],
+                         topics=[{'name': 't', 'assignment': [[1, 2]]},
+                                 {'name': 'b', 'assignment': [[1, 3]]}],
+                         faults=[{'at': '2s', 'stop': 'broker(3)'}, {'at': '10s', **handover},
+                                 {'at': '12s', 'for': '5s', 'latency': probe}])
+            return 'nothing matched it' not in str(result['remarks'])
+        self.assertFalse(fetches(stop='broker(1)'))
+        self.assertTrue(fetches(**{'move leader': {'partition': 't-0', 'to': 'broker(2)'}}))
+
     def test_one_check_moves_all_leaders_back(self):
         config = {'leader.imbalance.check.interval.seconds': 30}
         result = run(cluster={**self.CLUSTER, 'config': config}, phases=[{'chaos': '45s'}],

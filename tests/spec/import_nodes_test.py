@@ -102,6 +102,16 @@ class Nodes(unittest.TestCase):
         self.assertIn('left out: client.rack', self.notes)
         self.assertNotIn('hush', self.printed)
 
+    def test_a_rack_aware_producer_keeps_its_rack(self):
+        def config(rack):
+            given = f'partitioner.rack.aware=true\nclient.rack={rack}\n'
+            clients = self.imported(CLEAN, '--rack', 'a=0', '--rack', 'b=7,40',
+                                    clients=[given])['clients']
+            return clients[0]['producer'].get('config', {})
+        self.assertEqual(config('b'), {'client.rack': 'b', 'partitioner.rack.aware': True})
+        self.assertEqual(config('hush'), {})
+        self.assertIn('conflict with other configs: partitioner.rack.aware', self.notes)
+
     def test_what_is_lost_or_added_has_a_note(self):
         self.imported(CLEAN, clients=['[producer]\nacks=1\nrequest.timeout.ms=5000\n'
                                       '[consumer]\nrequest.timeout.ms=9000\n'])

@@ -73,6 +73,10 @@ class Polls(Case):
             counts = self.without_coordinator(**reader)['counts']
             self.assertLess(counts['longest end-to-end latency'], 300)
 
+    def test_a_range_is_drawn_once(self):
+        result = self.without_coordinator(**{'poll timeout': {'uniform': ['4s', '5s']}})
+        self.wait(result, 'without_reads', 22, 28, 'no leader')
+
     def test_the_keys_need_a_group(self):
         for key, value in ('poll timeout', '1s'), ('commit on revoke', False):
             done = call(['run'], {'clients': [{'consumer': {'assign': 't', key: value}}]})
@@ -80,12 +84,18 @@ class Polls(Case):
 
 
 class Revocations(Case):
+    def handover(self, **more):
+        return with_long_rebalance(t={'partitions': 2},
+                                   members=[member(name='w', **COOPERATIVE, **MANUAL, **more),
+                                            member(name='y', start='20s', **COOPERATIVE, **MANUAL)])
+
     def delivered_twice(self, **more):
-        return with_long_rebalance(
-            t={'partitions': 2},
-            members=[member(name='w', **COOPERATIVE, **MANUAL, **more),
-                     member(name='y', start='20s', **COOPERATIVE, **MANUAL)],
-        )['counts']['delivered twice']
+        return self.handover(**more)['counts']['delivered twice']
+
+    def test_a_member_that_owes_a_commit_while_it_polls_is_not_called_slow(self):
+        waits = str(self.handover()['availability']['without_reads'])
+        self.assertIn('the group is rebalancing', waits)
+        self.assertNotIn('until w-1 polls', waits)
 
     def test_what_was_read_during_the_rebalance_needs_a_commit_in_the_listener(self):
         """Java delivers 3,587 records twice without one."""
