@@ -320,6 +320,7 @@ class Blame {
 
   // blame_producers.cpp, blame_consumers.cpp and blame_coordinators.cpp
   [[nodiscard]] Cause with_needed_logs(NodeIndex producer, Cause cause) const;
+  [[nodiscard]] Cause or_of_consumer(NodeIndex producer, Cause refusal) const;
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   // Whether a simulated member cannot rejoin before its offset commit has ended.

@@ -369,6 +369,25 @@ std::optional<Cause> Blame::restoring(NodeIndex client) const {
   return cause;
 }
 
+// What lies behind the refusal of a copier's transaction, if its consumer shows that.
+Cause Blame::or_of_consumer(NodeIndex producer, Cause refusal) const {
+  const ConsumerConfig* member = consumer_config(producer);
+  if (member == nullptr) return refusal;
+  const auto at = library(producer)->read_blocker({}, scene_.world.clock(producer).monotonic);
+  // Its offsets have timed out, and now it waits for the same coordinator.
+  if (refusal.error == ErrorCode::kRequestTimedOut) {
+    const Cause group = of_coordinator({producer, at, nullptr, &member->client}, member->group_id);
+    return is_vague(group) || group.why == Why::kNoMetadata ? refusal : group;
+  }
+  // It may be a member at the former coordinator only.
+  if (refusal.error == ErrorCode::kUnknownMemberId) {
+    refusal = with_cut(
+        refusal, stale_broker(producer, home(group::kOffsetsTopic, member->group_id), at.node));
+  }
+  return history::is_of_rebalance(refusal.error) ? late_polls_in(member->group_id).value_or(refusal)
+                                                 : refusal;
+}
+
 Cause Blame::of_transaction(NodeIndex producer) const {
   const auto& made = *scene_.world.application(producer)->transaction_history();
   const bool loops = std::ranges::count(clues_.crashing, producer) > 0;
@@ -414,23 +433,7 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     if (const auto& all = history_.partitions_of(writer.topic); !all.empty())
       refusal.advice = message_limit(producer, *scene_.state.find(all.front()));
   }
-  // A copier's offsets have timed out, and now its consumer waits for the same coordinator.
-  if (const ConsumerConfig* member = consumer_config(producer);
-      member != nullptr && refusal.error == ErrorCode::kRequestTimedOut && !timed_out) {
-    const auto at = library(producer)->read_blocker({}, scene_.world.clock(producer).monotonic);
-    const Cause group = of_coordinator({producer, at, nullptr, &member->client}, member->group_id);
-    if (!is_vague(group) && group.why != Why::kNoMetadata) return group;
-  }
-  // A copier's consumer may be a member at the former coordinator only.
-  if (const ConsumerConfig* member = consumer_config(producer);
-      member != nullptr && refusal.error == ErrorCode::kUnknownMemberId) {
-    const auto at = library(producer)->read_blocker({}, scene_.world.clock(producer).monotonic);
-    refusal = with_cut(
-        refusal, stale_broker(producer, home(group::kOffsetsTopic, member->group_id), at.node));
-  }
-  if (const ConsumerConfig* member = consumer_config(producer);
-      member != nullptr && history::is_of_rebalance(refusal.error))
-    refusal = late_polls_in(member->group_id).value_or(refusal);
+  refusal = or_of_consumer(producer, refusal);
   if (aborted == clues_.aborted_by.end()) return refusal;
   if (aborted->second == note::TransactionCause::kNewProducer) {
     // An application also aborts its own transaction when it replaces its producer. A real client's

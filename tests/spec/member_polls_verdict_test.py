@@ -134,7 +134,8 @@ class NewerProtocol(Case):
         config = {'group.protocol': 'consumer'}
         result = run(topics=[{'name': 't', 'partitions': 6}], phases=[{'chaos': '40s'}],
                      clients=[producer(keys={'uniform': [0, 9999]}),
-                              member(name='w', processing={'per poll': work}, config=config, **more),
+                              member(name='w', processing={'per poll': work}, config=config,
+                                     **more),
                               member(name='y', start='16s', config=config, **more)])
         self.assertEqual(result['counts']['delivered twice'], 0)
         return result['counts']['longest rebalance'] / 1000

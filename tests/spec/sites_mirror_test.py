@@ -4,7 +4,7 @@ records/s."""
 
 import unittest
 
-from sites_test import BILLING, OUTAGE, SHOP, SMALL, Case, two_sites
+from sites_test import OUTAGE, SHOP, SMALL, Case, two_sites
 
 DEFAULT_INTERVAL = {"emit.checkpoints.interval.seconds": 60}
 EXACTLY_ONCE = {"exactly.once.source.support": "enabled"}
@@ -36,7 +36,8 @@ class Start(Case):
 class Topics(Case):
     def beside_orders(self, name, **mirror):
         east = {"topics": [{"name": "orders"}, {"name": name}],
-                "clients": [{"producer": {"topic": one, "records": 10}} for one in ("orders", name)]}
+                "clients": [{"producer": {"topic": one, "records": 10}}
+                            for one in ("orders", name)]}
         out = self.result(two_sites([], east, mirror=mirror))
         return out["counts"]["mirrored"], "since Kafka 4.4" in str(out)
 
@@ -89,7 +90,8 @@ class Checkpoints(Case):
         for synced in True, False:
             config = {"sync.group.offsets.enabled": synced,
                       "sync.group.offsets.interval.seconds": 3}
-            out = self.result(two_sites([OUTAGE, move_at("25s", offsets="committed")], config=config))
+            faults = [OUTAGE, move_at("25s", offsets="committed")]
+            out = self.result(two_sites(faults, config=config))
             self.assertEqual("has no committed offsets" in str(out["remarks"]), not synced)
 
     def test_a_failover_of_the_coordinator_only_delays_one(self):
