@@ -85,8 +85,9 @@ def test_a_producer_for_each_request_with_its_own_id(wrote_before):
 
 
 def job(lab, name='job', patience_s=0.2, **settings):
-    """Returns whether it has given its record up."""
-    shop = confluent_kafka.Producer(config(lab, name, **settings))
+    """Returns whether it has given its record up. It connects to all brokers: otherwise it may
+    try only a dead one after its bootstrap, and look like a tool that has ended at once."""
+    shop = confluent_kafka.Producer(config(lab, name, enable_sparse_connections=False, **settings))
     shop.produce('orders', str(time.time_ns()), partition=0)
     return shop.flush(patience_s) > 0
 
