@@ -76,7 +76,7 @@ class Kip848(Case):
             nodes = {wait['partition']: {cause.get('node') for cause in wait['causes']}
                      for wait in result['availability']['without_reads']}
             self.assertEqual(nodes[2], {None})
-            self.assertEqual('other-1' in nodes[5], bool(faults))
+            self.assertIn('other-1', nodes[5])
 
 
 class Classic(Case):
