@@ -1,8 +1,8 @@
 #pragma once
 // GroupConsumerApplication: a member of a consumer group. It polls, works on what a poll gave it
-// for its processing time, commits as it is told to, and polls again. Before it gives partitions up
-// it commits what it has done in them, unless it is told not to. What it has read is in its
-// History; what it owned and committed is in its GroupHistory.
+// for its processing time, commits as it is told to, and polls again. By default it also commits
+// before it gives partitions up. What it has read is in its History; what it owned and committed is
+// in its GroupHistory.
 //
 // After a crash it joins anew and reads on where the group had committed. When its client says that
 // it cannot be a member it stops: group_error() is why.

@@ -378,14 +378,15 @@ class Advice(Case):
 
     def test_both_min_isr_settings_are_named_if_neither_helps_alone(self):
         both = 'topic:min.insync.replicas=1', 'broker:transaction.state.log.min.isr=1'
-        for number in 1402, 2355:
+        # In 2355 the second setting alone adds a retry backoff of 0.4 s.
+        for number, extra in (1402, 0), (2355, 1):
             scenario = Generator(number).scenario()
             self.assertIn('(min.insync.replicas=2, transaction.state.log.min.isr=2)',
                           call(['run'], scenario).stdout)
             before, first, second, after = (
                 run(*(f'--set={one}' for one in settings), **scenario)['counts']
                 ['seconds without commits'] for settings in ((), both[:1], both[1:], both))
-            self.assertEqual(min(first, second), before)
+            self.assertEqual((first, second), (before, before + extra))
             self.assertLess(after, before / 2)
 
     def test_an_experiment_raises_no_default(self):
