@@ -159,6 +159,7 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   const Partition& p = partitions_[*slot];
   if (lacks_offset() || (p.state == State::kFailed && !policy()))
     return {.kind = Blocker::Kind::kPosition};
+  if (const std::optional<Blocker> other = behind_offsets(view, p)) return *other;
   // The next fetch from a broker waits until the application has taken all of the last one.
   for (const Fetched& one : fetched_) {
     const bool ahead = one.from == p.session && p.last_error == ErrorCode::kNone;
@@ -169,9 +170,30 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
                               ? Blocker::Deferred::kPollForCoordinator
                               : Blocker::Deferred::kNo};
   }
+  return request_blocker(view, p);
+}
+
+// Empty unless the partition waits for the committed offset of another one.
+std::optional<Blocker> Consumer::behind_offsets(const Outlook& view, const Partition& p) const {
+  const Partition* awaited = p.needs_committed() ? nullptr : awaited_offset();
+  if (awaited == nullptr || defers_positions() != Blocker::Deferred::kNo) return std::nullopt;
+  const auto is_idle = [&p](const FetchSession& session) {
+    return session.node == p.session && !session.in_flight && session.buffered == 0;
+  };
+  const bool held = p.state == State::kReset ? !p.asking
+                                             : group_->fetches_held_until != kNever &&
+                                                   std::ranges::any_of(sessions_, is_idle);
+  const bool blocked = p.state == State::kFetching && waiting_ && waiting_->blocked_until;
+  if (!held && !blocked) return std::nullopt;
+  Blocker out = request_blocker(view, *awaited);
+  out.deferred = held ? Blocker::Deferred::kRequestForOffsets : Blocker::Deferred::kPollForOffsets;
+  return out;
+}
+
+Blocker Consumer::request_blocker(const Outlook& view, const Partition& p) const {
   const PartitionInfo* info = view.metadata.find(p.name.topic, p.name.partition);
   Blocker out{.kind = Blocker::Kind::kMetadata};
-  if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted) {
+  if (p.needs_committed()) {
     out = group_ ? group_->link.blocker(view.outbound, view.now) : Blocker{};
   } else if (p.asking && p.state != State::kFetching) {
     out = Blocker::on(view.outbound, {p.asked}, view.now);

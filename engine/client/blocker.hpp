@@ -28,12 +28,15 @@ struct Blocker {
     kPosition,    // it has no valid offset, and no auto.offset.reset to find one
   };
   enum class Role : std::uint8_t { kLeader, kGroupCoordinator, kTransactionCoordinator };
-  // What a classic member puts off, and for what. The other fields are then about the partition.
+  // What a member puts off, and for what. The other fields are then about the partition; with the
+  // last two, about another one that waits for its committed offset.
   enum class Deferred : std::uint8_t {
     kNo,
     kPositionForRebalance,
     kPositionForCoordinator,
     kPollForCoordinator,
+    kPollForOffsets,
+    kRequestForOffsets,
   };
 
   Kind kind = Kind::kNothing;

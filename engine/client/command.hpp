@@ -103,6 +103,7 @@ struct SeekTarget {
   Kind kind = Kind::kPolicy;
   std::int64_t value = 0;                   // an offset or a time in ms
   std::optional<LeaderEpoch> offset_epoch;  // of the record before a known offset (KIP-320)
+  std::optional<Offset> uncommitted = {};   // with kCommitted: in place of auto.offset.reset
 };
 
 // Replaces the assignment; partitions that stay keep their positions. Answered by AssignResult.

@@ -69,8 +69,7 @@ void Consumer::learn_topic(Context& c, std::uint32_t slot) {
   by_ref_.insert(std::lower_bound(by_ref_.begin(), by_ref_.end(), entry), entry);
   if (!recreated) return;
   const std::optional<Offset> position = std::exchange(p.position, std::nullopt);
-  if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted)
-    return move(c, slot, p.reset, p.reset_cause);
+  if (p.needs_committed()) return move(c, slot, p.reset, p.reset_cause);
   const bool reads = p.state == State::kFetching || p.state == State::kValidate;
   if (!position || !reads || !config_.keeps_stale_position) {
     return lose_position(c, slot, note::ResetCause::kNoPosition, PollError::Kind::kNoOffset);
@@ -273,28 +272,29 @@ void Consumer::on_metadata(Context& c) {
 void Consumer::run(Context& c) {
   if (group_) run_group(c);
   settle_positions(c);
-  answer_poll(c);
+  const bool took = answer_poll(c);
   sort_dirty(c);
-  send_fetches(c);
+  if (!holds_fetches(c) || took) send_fetches(c);
   arm_timer(c);
 }
 
-void Consumer::answer_poll(Context& c) {
-  if (!waiting_) return;
+bool Consumer::answer_poll(Context& c) {
+  if (!waiting_) return false;
   if (group_ && (!group_->changes.empty() || group_->error != ErrorCode::kNone)) {
     c.step().act(Answer{waiting_->id, take_changes()});
     waiting_.reset();
-    return;
+    return false;
   }
   const bool nothing = errors_.empty() && (fetched_.empty() || holds_back());
   if (nothing) waiting_->blocked_until.reset();
-  if (nothing ? waiting_->deadline > c.now() : errors_.empty() && blocks_poll(c)) return;
+  if (nothing ? waiting_->deadline > c.now() : errors_.empty() && blocks_poll(c)) return false;
   auto result = std::make_shared<PollResult>();
   result->errors = std::move(errors_);
   errors_.clear();
-  if (result->errors.empty() && !holds_back()) take_fetched(c, *result);
+  const bool takes = !nothing && result->errors.empty();
+  if (takes) take_fetched(c, *result);
   const bool empty = result->errors.empty() && result->batches.empty() && errors_.empty();
-  if (empty && waiting_->deadline > c.now()) return;
+  if (empty && waiting_->deadline > c.now()) return takes;
   for (PollError& error : errors_) result->errors.push_back(std::move(error));
   errors_.clear();
   if (group_ && !result->batches.empty()) {
@@ -303,14 +303,17 @@ void Consumer::answer_poll(Context& c) {
   }
   c.step().act(Answer{waiting_->id, std::move(result)});
   waiting_.reset();
+  return takes;
 }
 
-// A classic member without a coordinator spends each poll's whole timeout on looking for one, and
-// returns records only then.
+// A classic member that lacks its coordinator or a committed offset spends each poll's whole
+// timeout on asking for it, and returns records only then.
 bool Consumer::blocks_poll(Context& c) {
   Waiting& poll = *waiting_;
-  const bool looks = classic_member() != nullptr && poll.timeout.ns > 0 &&
-                     (!group_->link.known() || group_->link.backs_off(c));
+  const Membership* member = classic_member();
+  const bool looks = member != nullptr && poll.timeout.ns > 0 &&
+                     (!group_->link.known() || group_->link.backs_off(c) ||
+                      (awaited_offset() != nullptr && !member->rebalances()));
   if (looks && !poll.blocked_until)
     poll.blocked_until =
         poll.began + poll.timeout * ((c.now() - poll.began).ns / poll.timeout.ns + 1);

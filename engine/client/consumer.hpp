@@ -108,6 +108,9 @@ class Consumer {
     std::int32_t failures = 0;
     ErrorCode last_error = ErrorCode::kNone;  // for Blocker alone
     NodeId asked;  // the same: the leader that was last asked for its position
+    [[nodiscard]] bool needs_committed() const {
+      return state == State::kReset && reset.kind == SeekTarget::Kind::kCommitted;
+    }
     void describe(StateVisitor& v) const;
   };
   // What one fetch brought for one partition.
@@ -148,7 +151,8 @@ class Consumer {
   std::optional<std::uint32_t> find(const TopicPartition& partition) const;
   std::optional<std::uint32_t> find(PartitionRef partition) const;
   void learn_topic(Context& c, std::uint32_t slot);
-  void answer_poll(Context& c);
+  // Returns whether the poll took anything that was fetched.
+  bool answer_poll(Context& c);
   bool blocks_poll(Context& c);
   void take_fetched(Context& c, PollResult& result);
   bool take_batch(Context& c, Fetched& fetched, PollResult& result);
@@ -184,6 +188,10 @@ class Consumer {
   [[nodiscard]] std::vector<TopicPartition> assigned() const;
   enum class Consumed : std::uint8_t { kGiven, kDealtWith, kAlsoUnvalidated };
   [[nodiscard]] std::vector<CommittedOffset> consumed(Consumed what = Consumed::kGiven) const;
+  // An application that does not poll may still work on what the last poll gave.
+  [[nodiscard]] std::vector<CommittedOffset> dealt_with() const {
+    return consumed(waiting_ ? Consumed::kGiven : Consumed::kDealtWith);
+  }
   void note_owned(Context& c, std::uint32_t slot);
   void note_given_up(Context& c, std::uint32_t slot, note::RevokeCause cause);
   void run_group(Context& c);
@@ -206,6 +214,9 @@ class Consumer {
   // Null unless it has subscribed, with the classic protocol.
   [[nodiscard]] const Membership* classic_member() const;
   [[nodiscard]] Blocker::Deferred defers_positions() const;
+  // A partition that waits for its committed offset; null if there is none.
+  [[nodiscard]] const Partition* awaited_offset() const;
+  bool holds_fetches(Context& c);
   [[nodiscard]] Instant group_deadline(Instant now) const;
   [[nodiscard]] std::shared_ptr<const PollResult> take_changes();
   void remember_place();
@@ -215,6 +226,11 @@ class Consumer {
   [[nodiscard]] bool gives_up_all() const;
   void ask_committed(Context& c, const std::vector<std::uint32_t>& slots);
   void committed_answered(Context& c, const rpc::Reply& reply);
+
+  // blocker.cpp
+  [[nodiscard]] Blocker request_blocker(const Outlook& view, const Partition& p) const;
+  [[nodiscard]] std::optional<Blocker> behind_offsets(const Outlook& view,
+                                                      const Partition& p) const;
 
   // consumer_fetch.cpp: what to read
   void mark(std::uint32_t slot);

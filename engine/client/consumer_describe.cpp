@@ -12,6 +12,7 @@ void Consumer::Partition::describe(StateVisitor& v) const {
   visit(v, "generation", generation);
   visit(v, "reset kind", reset.kind);
   visit(v, "reset value", reset.value);
+  if (reset.uncommitted) visit(v, "reset without a commit", reset.uncommitted);
   visit(v, "reset cause", reset_cause);
   visit(v, "position", position);
   if (untold_from) visit(v, "untold from", untold_from);
@@ -92,6 +93,7 @@ void GroupSide::describe(StateVisitor& v) const {
   visit(v, "given up", given_up.size());
   visit(v, "error", error);
   visit(v, "commit at", commit_at);
+  if (fetches_held_until != kNever) visit(v, "fetches held until", fetches_held_until);
   visit(v, "closing", closing);
 }
 

@@ -150,11 +150,8 @@ void Consumer::close(Context& c, Duration within) {
   GroupSide& g = *group_;
   g.closing = GroupSide::Closing::kCommitting;
   read_join_response(c);
-  if (config_.enable_auto_commit) {
-    // Who does not poll may still work on what the last poll gave.
-    const auto dealt_with = consumed(waiting_ ? Consumed::kGiven : Consumed::kDealtWith);
-    g.commits.add(Purpose::kClosing, std::nullopt, dealt_with, c.now() + within);
-  }
+  if (config_.enable_auto_commit)
+    g.commits.add(Purpose::kClosing, std::nullopt, dealt_with(), c.now() + within);
   // The application is in close(), so no poll returns any more.
   waiting_.reset();
   run(c);
@@ -182,6 +179,9 @@ void Consumer::run_group(Context& c) {
                              !g.commits.has(Purpose::kApplication) &&
                              !g.commits.has(Purpose::kClosing));
   g.member().run(c, g.link, application);
+  // As in Java, each attempt has the newest positions: a cooperative member goes on reading.
+  if (auto* offsets = g.link.known() ? g.commits.due_before_rebalance(c.now()) : nullptr)
+    *offsets = dealt_with();
   do {
     g.commits.run(c, g.link, g.member());
     while (const auto done = g.commits.next_done()) commit_done(c, *done);
@@ -189,7 +189,8 @@ void Consumer::run_group(Context& c) {
   if (!waiting_ && commits_while_busy()) commit_periodically(c);
   if (g.error == ErrorCode::kNone) g.error = g.member().take_error();
   if (g.error == ErrorCode::kNone) g.error = g.link.take_error();
-  remember_place();
+  // A classic member has its new generation for transactions only with its assignment.
+  if (classic == nullptr) remember_place();
   close_group(c);
 }
 
@@ -237,9 +238,32 @@ Blocker::Deferred Consumer::defers_positions() const {
   return member->rebalances() ? Blocker::Deferred::kPositionForRebalance : Blocker::Deferred::kNo;
 }
 
+const Consumer::Partition* Consumer::awaited_offset() const {
+  for (const std::uint32_t slot : unsettled_) {
+    if (partitions_[slot].needs_committed() && !partitions_[slot].topic_id.is_zero())
+      return &partitions_[slot];
+  }
+  return nullptr;
+}
+
+// Java's KIP-848 consumer fetches when it has all committed offsets, or has given up on them after
+// default.api.timeout.ms. Until then only a poll that takes records sends the next fetches.
+bool Consumer::holds_fetches(Context& c) {
+  if (!group_ || !std::holds_alternative<HeartbeatMembership>(group_->place)) return false;
+  Instant& until = group_->fetches_held_until;
+  if (awaited_offset() == nullptr) {
+    until = kNever;
+    return false;
+  }
+  const bool gives_up = until <= c.now();
+  if (gives_up || until == kNever) until = c.now() + milliseconds(config_.default_api_timeout_ms);
+  return !gives_up;
+}
+
 Instant Consumer::group_deadline(Instant now) const {
   const GroupSide& g = *group_;
   Instant when = std::min(g.member().next_deadline(g.link, now), g.commits.next_deadline(now));
+  if (g.fetches_held_until > now) when = std::min(when, g.fetches_held_until);
   if (g.link.next_deadline() > now) when = std::min(when, g.link.next_deadline());
   if ((waiting_ || commits_while_busy()) && config_.enable_auto_commit && g.commit_at > now) {
     when = std::min(when, g.commit_at);
@@ -373,6 +397,8 @@ void Consumer::committed_answered(Context& c, const rpc::Reply& reply) {
       target.kind = SeekTarget::Kind::kOffset;
       target.value = told->offset;
       if (told->leader_epoch >= 0) target.offset_epoch = LeaderEpoch(told->leader_epoch);
+    } else if (const std::optional<Offset> own = partitions_[about.slot].reset.uncommitted) {
+      target = {SeekTarget::Kind::kOffset, own->value(), std::nullopt};
     }
     if (target.offset_epoch)
       c.metadata.learn_epoch(name.topic, name.partition, *target.offset_epoch);

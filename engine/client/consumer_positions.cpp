@@ -162,6 +162,8 @@ void Consumer::settle_positions(Context& c) {
   };
   std::vector<Group> groups;
   std::vector<std::uint32_t> committed;  // the group knows their positions
+  const bool defers = defers_positions() != Blocker::Deferred::kNo;
+  const bool awaits_offset = awaited_offset() != nullptr;
   for (const std::uint32_t slot : unsettled_) {
     Partition& p = partitions_[slot];
     const bool paused = p.retry_at > c.now();
@@ -172,8 +174,8 @@ void Consumer::settle_positions(Context& c) {
       continue;
     }
     still.push_back(slot);
-    if (p.asking || paused || defers_positions() != Blocker::Deferred::kNo) continue;
-    if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted) {
+    if (p.asking || paused || defers) continue;
+    if (p.needs_committed()) {
       // Offsets belong to a topic's id, not to its name.
       if (p.topic_id.is_zero()) {
         c.metadata.request_update(c.port);
@@ -182,6 +184,8 @@ void Consumer::settle_positions(Context& c) {
       }
       continue;
     }
+    // As in Java, resets follow the committed offsets.
+    if (p.state == State::kReset && awaits_offset) continue;
     const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
     if (info == nullptr || !info->leader) {
       c.metadata.request_update(c.port);

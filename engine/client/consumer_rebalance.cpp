@@ -111,6 +111,7 @@ void Consumer::take_assignment(Context& c, Membership& member,
   }
   c.step().note(note::MemberJoined{group_ref(config_.group_id), member_ref(member.member_id()),
                                    Generation(member.generation())});
+  remember_place();
   take_over(c, without(partitions, owned));
 }
 

@@ -56,8 +56,9 @@ struct GroupSide {
   std::vector<OwnershipChange> changes;
   std::vector<TopicPartition> given_up;  // dropped with that poll; ascending
   note::RevokeCause why = note::RevokeCause::kRevoked;
-  ErrorCode error = ErrorCode::kNone;  // told with the next poll's answer
-  Instant commit_at{0};                // the next periodic commit
+  ErrorCode error = ErrorCode::kNone;   // told with the next poll's answer
+  Instant commit_at{0};                 // the next periodic commit
+  Instant fetches_held_until = kNever;  // see Consumer::holds_fetches(); kNever: they are not held
 
   // The member's last place in the group. One that has lost it must not pass for no member at all,
   // whose offsets a coordinator takes unchecked.

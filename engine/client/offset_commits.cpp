@@ -36,6 +36,14 @@ void OffsetCommits::add(Purpose purpose, std::optional<CommandId> command,
   waiting_.push_back(std::move(entry));
 }
 
+std::vector<CommittedOffset>* OffsetCommits::due_before_rebalance(Instant now) {
+  if (waiting_.empty()) return nullptr;
+  Waiting& first = waiting_.front();
+  const bool due =
+      first.what.purpose == Purpose::kRebalance && !first.sent && first.retry_at <= now;
+  return due ? &first.what.offsets : nullptr;
+}
+
 bool OffsetCommits::has(Purpose purpose) const {
   for (std::size_t i = 0; i < waiting_.size(); ++i) {
     if (waiting_[i].what.purpose == purpose) return true;
@@ -133,11 +141,13 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   // An error of an earlier generation must not cancel the join for the next one.
   if (first.what.generation >= 0 && first.what.generation == member.generation())
     member.refused(c, error);
+  const bool rebalances = first.what.purpose == Purpose::kRebalance;
   // A heartbeat brings the newest epoch, which the next attempt has (KIP-848).
-  const bool again = protocol::is_retriable(error) || error == ErrorCode::kStaleMemberEpoch;
+  const bool again =
+      protocol::is_retriable(error) || (rebalances && error == ErrorCode::kStaleMemberEpoch);
   // A classic member retries even for a deleted topic, which delays its rebalance.
-  const bool deleted = error == ErrorCode::kUnknownTopicOrPartition && member.uses_topic_ids() &&
-                       first.what.purpose == Purpose::kRebalance;
+  const bool deleted =
+      rebalances && error == ErrorCode::kUnknownTopicOrPartition && member.uses_topic_ids();
   if (!again || deleted || first.what.purpose == Purpose::kPeriodic) {
     finish(error);
     return;

@@ -39,6 +39,8 @@ class OffsetCommits {
 
   void add(Purpose purpose, std::optional<CommandId> command, std::vector<CommittedOffset> offsets,
            Instant deadline);
+  // The offsets of a kRebalance commit that the next run() would send; null if there is none.
+  [[nodiscard]] std::vector<CommittedOffset>* due_before_rebalance(Instant now);
   // Whether one for this purpose is not done yet.
   [[nodiscard]] bool has(Purpose purpose) const;
   [[nodiscard]] bool pending() const { return !waiting_.empty(); }

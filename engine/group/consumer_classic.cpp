@@ -168,6 +168,14 @@ bool ConsumerGroup::is_behind(const Scene& scene, const ConsumerMember& member) 
          (member.reading.epoch < epoch_ && may_assign(scene));
 }
 
+// Whether a JoinGroup would find that the group's topics have changed (KAFKA-21458).
+bool ConsumerGroup::has_other_topics(const Scene& scene) {
+  if (!topics_changed_ || !may_assign(scene)) return false;
+  interests_.resolve(scene.image);
+  topics_changed_ = hash_of(interests_.partitions(scene.image, {}, std::nullopt)) != topics_hash_;
+  return topics_changed_;
+}
+
 void ConsumerGroup::expect(const Scene& scene, ConsumerMember& member, GroupTimer task) {
   if (scene.step.timers().armed(member.task)) return;
   member.task = scene.step.arm(milliseconds(member.about.rebalance_timeout_ms),
@@ -215,7 +223,8 @@ ErrorCode ConsumerGroup::heartbeat(const Scene& scene, const protocol::Heartbeat
   const bool can_step =
       is_behind(scene, member) || member.reading.state == MemberState::kUnrevoked ||
       (member.reading.state == MemberState::kUnreleased &&
-       !waits_for_others(member.reading, member.target, claims_, scene.config.rules));
+       !waits_for_others(member.reading, member.target, claims_, scene.config.rules)) ||
+      has_other_topics(scene);
   if (!can_step) return ErrorCode::kNone;
   expect(scene, member, GroupTimer::kJoin);
   return ErrorCode::kRebalanceInProgress;

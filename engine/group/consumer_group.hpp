@@ -140,6 +140,7 @@ class ConsumerGroup {
                                         std::int32_t generation) const;
   // False if the group stays as it is.
   [[nodiscard]] bool downgrade_with(const Scene& scene, const Call& call, const Draft& draft);
+  bool has_other_topics(const Scene& scene);
   [[nodiscard]] bool is_behind(const Scene& scene, const ConsumerMember& member) const;
   void expect(const Scene& scene, ConsumerMember& member, GroupTimer task);
 

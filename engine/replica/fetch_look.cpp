@@ -115,7 +115,6 @@ const Partition* look(Env& env, Session& session, Finding& finding) {
   Interest& interest = session.interests[finding.interest];
   if (interest.denied) {
     finding.error = ErrorCode::kTopicAuthorizationFailed;
-    finding.answer_now = true;
     return nullptr;
   }
   const Partition* partition = interest.slot ? env.replicas.at(*interest.slot) : nullptr;
@@ -182,6 +181,7 @@ bool examine(Env& env, Session& session, Arrival arrival, Finding& finding) {
 
 bool Fetches::gather(Env& env, Session& session, Arrival arrival) {
   std::int64_t bytes = 0;
+  std::uint32_t denied = 0;  // as in Kafka, these are reported when the others have waited
   bool now = false;
   found_.clear();
   while (!session.dirty.empty()) {
@@ -189,11 +189,12 @@ bool Fetches::gather(Env& env, Session& session, Arrival arrival) {
     finding.interest = session.dirty.pop_front();
     session.interests[finding.interest].dirty = false;
     const bool news = examine(env, session, arrival, finding);
+    if (session.interests[finding.interest].denied) ++denied;
     now = now || finding.answer_now;
     bytes += finding.bytes;
     if (!news) found_.pop_back();
   }
-  return now || bytes >= session.serving->min_bytes;
+  return now || denied == session.used || bytes >= session.serving->min_bytes;
 }
 
 void Fetches::put_back(Session& session) {

@@ -42,6 +42,11 @@ struct SaslListener {
   std::string entropy;
 };
 
+inline constexpr std::string_view kRepeatedNonce =
+    "a client repeats its SCRAM nonce, as librdkafka before 2.6.1 does; Apache Kafka 4 refuses "
+    "such "
+    "a login";
+
 // What one round came to. It holds no secret.
 struct SaslResult {
   enum class Kind : std::uint8_t {
@@ -52,7 +57,7 @@ struct SaslResult {
   };
   Kind kind = Kind::kFailure;
   std::string message = {};     // of a failure, for the client
-  std::string cause = {};       // of a failure, for the server's log
+  std::string cause = {};       // for the server's log: of a failure, or kRepeatedNonce
   std::string user = {};        // of a server's success
   std::int64_t expires_ms = 0;  // Unix time at which the credential expires; 0: never
 };

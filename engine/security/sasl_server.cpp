@@ -114,7 +114,7 @@ SaslRound SaslServer::scram_final(std::string_view token) const {
   if (!bound || !nonce || proof_at == std::string_view::npos) {
     return user_refusal("a malformed final message from user", user_);
   }
-  // As in Kafka: older librdkafka repeats its own nonce before the whole one.
+  // Older librdkafka repeats its own nonce before the whole one. Kafka 3.9 takes that, 4 does not.
   if (!nonce->ends_with(nonce_)) return user_refusal("a wrong nonce from user", user_);
   const ScramMechanism hash = scram_of(mechanism_);
   const std::string transcript = transcript_ + std::string(token.substr(0, proof_at));
@@ -125,7 +125,9 @@ SaslRound SaslServer::scram_final(std::string_view token) const {
     return user_refusal("wrong password for user", user_);
   }
   return {
-      {.kind = SaslResult::Kind::kSuccess, .user = user_},
+      {.kind = SaslResult::Kind::kSuccess,
+       .cause = *nonce == nonce_ ? "" : std::string(kRepeatedNonce),
+       .user = user_},
       "v=" + to_base64(scram_hmac(hash, credential_.server_key, transcript), Base64::kStandard)};
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/mark.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/error_response.hpp"
@@ -203,6 +204,10 @@ void Authenticator::succeed(const Turn& turn, const security::SaslRound& round) 
         "Cannot change principals during re-authentication from User.{:.100}: User.{:.100}",
         printable(*session.user), printable(result.user));
     return refuse_credentials(turn, {.message = text, .cause = text});
+  }
+  if (!result.cause.empty() && !setup_->roles.zookeeper && !std::exchange(warned_of_nonce_, true)) {
+    MARK("server: a client repeats its SCRAM nonce");
+    step.warn(result.cause);
   }
   auto response = std::make_shared<protocol::SaslAuthenticateResponse>();
   response->auth_bytes = Bytes::copy_of(round.token);

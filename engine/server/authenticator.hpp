@@ -94,6 +94,7 @@ class Authenticator {
   std::vector<std::shared_ptr<const security::SaslListener>> listeners_;  // null: no SASL
   std::map<ConnectionId, Session> sessions_;
   std::size_t sweep_at_ = kSweepFrom;
+  bool warned_of_nonce_ = false;
 };
 
 // The log line for a SASL request that no Authenticator took.

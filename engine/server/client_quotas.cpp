@@ -86,6 +86,10 @@ void ClientQuotas::release(rpc::Port& port, const metadata::Quotas& quotas,
   const auto quota_of = [&](std::string_view key) {
     return metadata::quota_for(quotas, tenant->user, tenant->client_id, key);
   };
+  // As in Kafka, request_percentage does not apply to a request without a response (acks=0).
+  const auto percentage =
+      held.response == nullptr ? std::nullopt : quota_of(metadata::kRequestPercentage);
+  const std::int32_t requests_ms = percentage ? requested(now, *percentage) : 0;
   std::int32_t time_ms = held.response == nullptr ? 0 : held.response->throttle_ms();
   if (protocol::is<protocol::ProduceRequest>(*held.request.body)) {
     if (const auto quota = quota_of(metadata::kProducerByteRate)) {
@@ -94,20 +98,17 @@ void ClientQuotas::release(rpc::Port& port, const metadata::Quotas& quotas,
       add_unlimited(now, Measure::kProduced, *tenant, *held.request.body, held.request.api_version);
     }
   } else if (protocol::is<protocol::FetchRequest>(*held.request.body)) {
+    // Either quota takes the records from a Fetch response.
+    if (requests_ms > 0) held.response = without_records(*held.response);
     if (const auto quota = quota_of(metadata::kConsumerByteRate)) {
       time_ms = fetched(now, *quota, held);
     } else {
       add_unlimited(now, Measure::kFetched, *tenant, *held.response, held.request.api_version);
     }
   }
-  // As in Kafka, request_percentage does not apply to a request without a response (acks=0).
-  if (held.response != nullptr) {
-    if (const auto quota = quota_of(metadata::kRequestPercentage)) {
-      time_ms = std::max(time_ms, requested(now, *quota));
-    }
-    if (time_ms > 0)
-      held.response = protocol::wire_message(*held.response).with_throttle_ms(time_ms);
-  }
+  time_ms = std::max(time_ms, requests_ms);
+  if (held.response != nullptr && time_ms > 0)
+    held.response = protocol::wire_message(*held.response).with_throttle_ms(time_ms);
   port.inbound.release(port.step, held,
                        time_ms > 0 ? rpc::Inbound::Then::kMute : rpc::Inbound::Then::kGoOn);
   if (time_ms <= 0) return;

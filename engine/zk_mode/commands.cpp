@@ -203,6 +203,8 @@ std::optional<Commands::Deleted> Commands::on_reply(Env& env, const rpc::Reply& 
   Channel* channel = channel_of(reply.cookie);
   if (channel == nullptr) return std::nullopt;
   if (reply.outcome != rpc::Outcome::kAnswered) {
+    // As in Kafka, so the timeout of the next attempt to connect does not grow.
+    env.port.outbound.close(env.port.step, peer_of(reply.from.node));
     env.port.step.arm(kCommandBackoff, reply.cookie);
     return std::nullopt;
   }

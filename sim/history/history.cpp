@@ -280,7 +280,11 @@ void History::subscribed(ReaderId reader, const std::set<std::string>& topics, I
   const std::set<std::string> before = std::exchange(subscriptions_[reader], topics);
   for (const std::string& topic : before) {
     if (topics.contains(topic)) continue;
-    for (const PartitionRef ref : partitions_of(topic)) unassigned(reader, ref, now);
+    for (const PartitionRef ref : partitions_of(topic)) {
+      Reading& reading = partition_at(ref).readings[reader];
+      reading.unsubscribed = now - reading.backlog.oldest(now);
+      unassigned(reader, ref, now);
+    }
   }
   for (const std::string& topic : topics) {
     if (before.contains(topic)) continue;
@@ -293,6 +297,7 @@ void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition.readings[reader];
   if (!reading.wanted) reading.end_when_wanted = partition.end;
   reading.wanted = !partition.deleted;
+  reading.unsubscribed.reset();
   reading.wanted_at = std::min(reading.wanted_at, now);
   begin_wait(ref, partition, reading, now);
 }

@@ -182,6 +182,8 @@ struct Reading {
   Backlog passed;
   Offset passed_to;
   Period longest_wait;  // of a record
+  // While its subscription lacks the topic: since when its oldest record may have waited.
+  std::optional<Instant> unsubscribed;
 
   // Whether `offset` is in `gone_on_return`. `end` is lowered to where the answer may change.
   [[nodiscard]] bool found_gone(Offset offset, Offset& end) const {

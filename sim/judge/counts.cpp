@@ -212,6 +212,7 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
   using Partition = std::pair<std::string_view, std::int32_t>;
   JoinedWaits<Partition> unwritten, unread;
   JoinedWaits<history::ClientId> producers;
+  JoinedWaits<std::string_view> transactional_ids;
   for (const Impact::Wait& wait : impact.unacknowledged) {
     if (!has_topic(filter, wait.topic) || !has_client(filter, wait.id)) continue;
     producers.add(wait.id, wait);
@@ -234,7 +235,10 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
       if (has_client(filter, one.client.value_or(wait.id))) own = own + (one.to - one.from);
     }
     commits.add(filter.client.empty() ? wait.total : own);
+    // Each real client of a transactional id has a wait of its own.
+    if (filter.client.empty() && !wait.who.empty()) transactional_ids.add(wait.who, wait);
   }
+  commits.add(transactional_ids.sum().worst);
   for (const Impact::Wait& wait : impact.offset_commits) {
     const bool in_group = filter.group.empty() || wait.group == filter.group;
     if (in_group && has_client(filter, wait.id)) offsets.add(wait.total);

@@ -54,6 +54,7 @@ class Counter {
   [[nodiscard]] Duration doubt_of_held_records(const scenario::CountName& name) const;
   [[nodiscard]] Duration time_in_calls(const history::Writer& writer) const;
   [[nodiscard]] std::int64_t doubt_of_aborts(const scenario::CountName& name) const;
+  [[nodiscard]] Duration longest_unsubscribed(const Filter& filter) const;
   [[nodiscard]] std::int64_t doubt_of_delivery(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_latency(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t doubt_of_replication(const scenario::CountName& name) const;

@@ -151,7 +151,8 @@ std::string_view Counter::missing_client(const scenario::CountName& name) const 
   // With acks=0 alone nothing can count as lost, although records are gone.
   if (&count == scenario::find_count("lost")) {
     Counts counts = within(name);
-    if (counts["acked"] == 0 && counts["not stored"] > 0) return "acknowledged record";
+    if (counts["acked"] == 0 && counts["not stored"] + counts["possibly not stored"] > 0)
+      return "acknowledged record";
   }
   // A simulation also counts what coordinators and controllers lose.
   if (!evidence_.lab && &count == scenario::find_count("lost") && !name.narrowed()) return "";

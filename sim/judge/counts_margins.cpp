@@ -154,14 +154,30 @@ Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
   return longest;
 }
 
-// Records that were not delivered have no latency, however long they waited.
+// For how long records may have waited after their reader's subscription lost their topic.
+Duration Counter::longest_unsubscribed(const Filter& filter) const {
+  Duration longest;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (partition.deleted || !has_topic(filter, partition.topic)) continue;
+    for (const auto& [id, reading] : partition.readings) {
+      if (reading.unsubscribed && reading.next < partition.end)
+        longest = std::max(longest, run_.world().now() - *reading.unsubscribed);
+    }
+  }
+  return longest;
+}
+
+// Records that were not delivered have no latency. Each may have waited as long as any record.
 std::int64_t Counter::doubt_of_delivery(const scenario::CountName& name) const {
   Counts counts = within(name);
-  const std::string count(name.count->name);
-  const std::int64_t percent = count.starts_with("median") ? 50 : count.starts_with("p99") ? 1 : 0;
   const std::int64_t missed = counts["skipped"] + counts["undelivered"];
-  if (missed * 100 <= (missed + counts["consumed"]) * percent) return 0;
-  return std::max<std::int64_t>(counts["longest unread"] - counts[count], 0);
+  if (missed == 0) return 0;
+  history::Latencies all = end_to_end_latencies(name);
+  all.add(std::max(milliseconds(counts["longest unread"]), longest_unsubscribed(name)),
+          static_cast<std::uint32_t>(std::min<std::int64_t>(missed, INT32_MAX)));
+  const std::string count(name.count->name);
+  const int percent = count.starts_with("median") ? 50 : count.starts_with("p99") ? 99 : 100;
+  return std::max<std::int64_t>(all.percentile(percent).whole_ms() - counts[count], 0);
 }
 
 std::int64_t Counter::doubt_of_latency(const scenario::CountName& name) const {

@@ -176,8 +176,9 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     const scenario::CountName count = scenario::parse_count_name(name).value();
     const std::int64_t seen = outcome.counts.at(name), margin = counter.margin_of(count);
     const bool of_reads = is_read_wait(count.count->name);
+    const bool measures = of_reads || count.count->name.ends_with("end-to-end latency");
     const std::string_view missing =
-        seen == 0 && (margin == 0 || of_reads) ? counter.missing_client(count) : "";
+        seen == 0 && (margin == 0 || measures) ? counter.missing_client(count) : "";
     // A limit on something that does not exist would always hold.
     if (const std::string unknown = outcome.lab ? counter.unknown_in(count) : "";
         !unknown.empty()) {

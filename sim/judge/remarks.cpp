@@ -12,6 +12,7 @@
 #include "engine/base/some_of.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
+#include "engine/security/sasl.hpp"
 #include "sim/checkers/names.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/judge/producer_settings.hpp"
@@ -432,6 +433,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
     outcome.remarks.emplace_back(
         "a transaction ended while one of its partitions had no leader; Kafka 4.3.0 to 4.4.0 then "
         "drops the marker (KAFKA-20734), as a run without the rule markers-wait-for-leader shows");
+  if (run.hindrances().repeated_nonce()) outcome.remarks.emplace_back(security::kRepeatedNonce);
   add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {

@@ -20,6 +20,17 @@ using protocol::ErrorCode;
 constexpr std::string_view kNoValidation =
     "until then the owner does not check its position with the new leader";
 
+constexpr std::string_view kPollsBlock =
+    R"(until then each poll blocks for its whole "poll timeout")";
+
+// How the wait for one partition's committed offset holds up another one. Empty if it does not.
+std::string_view effect_of_offsets(const client::Blocker& blocker) {
+  if (blocker.deferred == client::Blocker::Deferred::kPollForOffsets) return kPollsBlock;
+  return blocker.deferred == client::Blocker::Deferred::kRequestForOffsets
+             ? "until then the owner asks for no records of its other partitions"
+             : "";
+}
+
 // Whether records are kept from the consumer by more than an ordinary fetch or its own speed.
 bool withholds(const Cause& cause, NodeIndex consumer) {
   if (cause.why == Why::kFetchWait) return !cause.advice.setting.empty();
@@ -343,23 +354,25 @@ std::optional<Cause> Blame::deferred(const history::Reader& reader, Request requ
     cause = in_step(of_coordinator(request, reader.group), Cause::Step::kJoin);
   }
   if (is_new || cause.why == Why::kUnknown) return cause;
-  cause.effect = what == Deferred::kPollForCoordinator
-                     ? R"(until then each poll blocks for its whole "poll timeout")"
-                     : kNoValidation;
+  cause.effect = what == Deferred::kPollForCoordinator ? kPollsBlock : kNoValidation;
   return cause;
 }
 
 // Why a simulated consumer's client has no records of a partition that is assigned to it.
 Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
-  if (auto cause = deferred(history_.readers()[id], request)) return *cause;
+  const std::string_view effect = effect_of_offsets(request.blocker);
+  if (auto cause = effect.empty() ? deferred(history_.readers()[id], request)
+                                  : unserved(*request.partition, false))
+    return *cause;
   if (request.blocker.role == client::Blocker::Role::kLeader) return of_fetch(id, request);
   const std::string& group = history_.readers()[id].group;
   const PartitionState* offsets = home(group::kOffsetsTopic, group);
-  if (request.blocker.error == ErrorCode::kUnstableOffsetCommit && offsets != nullptr) {
-    return missed_marker(*offsets, leader_of(*offsets), offsets->ghost_end)
-        .value_or(open_transaction(Why::kPendingOffsets, *offsets));
-  }
-  return in_step(of_coordinator(request, group), Cause::Step::kJoin);
+  Cause cause = request.blocker.error == ErrorCode::kUnstableOffsetCommit && offsets != nullptr
+                    ? missed_marker(*offsets, leader_of(*offsets), offsets->ghost_end)
+                          .value_or(open_transaction(Why::kPendingOffsets, *offsets))
+                    : in_step(of_coordinator(request, group), Cause::Step::kJoin);
+  if (cause.why != Why::kUnknown && !effect.empty()) cause.effect = effect;
+  return cause;
 }
 
 // A healthy follower has the committed record, and its leader holds its fetch.

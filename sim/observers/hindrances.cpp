@@ -26,6 +26,7 @@ void Hindrances::on_event(const world::EventView& event) {
   for (const std::string_view mark : event.effects->marks) {
     if (mark == "server: a producer with acks=0 is throttled") ++throttled_silently_;
     marker_waited_ = marker_waited_ || mark == "txn: a marker's partition has no leader";
+    repeated_nonce_ = repeated_nonce_ || mark == "server: a client repeats its SCRAM nonce";
     held_back_ = held_back_ || mark == "replica: a follower is throttled" ||
                  mark == "replica: a follower throttles itself";
   }

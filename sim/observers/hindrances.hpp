@@ -32,11 +32,13 @@ class Hindrances {
   [[nodiscard]] bool held_back() const { return held_back_; }
   // Whether a transaction ended while one of its partitions had no leader.
   [[nodiscard]] bool marker_waited() const { return marker_waited_; }
+  // Whether a real client logged in with a SCRAM nonce that Kafka 4 refuses.
+  [[nodiscard]] bool repeated_nonce() const { return repeated_nonce_; }
 
  private:
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
-  bool quotas_ = false, held_back_ = false, marker_waited_ = false;
+  bool quotas_ = false, held_back_ = false, marker_waited_ = false, repeated_nonce_ = false;
   std::uint64_t throttled_ = 0, throttled_silently_ = 0;
 };
 

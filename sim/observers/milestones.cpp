@@ -87,20 +87,39 @@ void Milestones::add_endings(const Scene& scene, const world::EventView& event, 
   }
 }
 
+// A resignation is listed only if no successor is active within a second.
+void Milestones::follow_controller(const Scene& scene, const world::EventView& event,
+                                   const Note& note) {
+  if (const auto* changed = note.get_if<note::QuorumRoleChanged>()) {
+    if (event.node != controller_ || changed->role == note::QuorumRole::kLeader) return;
+    controller_.reset();
+    add(scene, {event.time, Entry::Kind::kResigned, event.node});
+  } else if (note.is<note::ControllerActive>()) {
+    controller_ = event.node;
+    std::erase_if(entries_, [&event](const Entry& one) {
+      return one.kind == Entry::Kind::kResigned && event.time - one.at <= seconds(1);
+    });
+    add(scene, {event.time, Entry::Kind::kController, event.node});
+  } else if (event.node == controller_) {
+    controller_.reset();  // its process has ended, which the fault's line shows
+  }
+}
+
 void Milestones::on_event(const Scene& scene, const world::EventView& event) {
   constexpr NoteSet kOfBrokers =
       NoteSet::of<note::BrokerFenced, note::BrokerUnfenced, note::ControllerActive>();
   constexpr NoteSet kOfEndings = NoteSet::of<note::ProcessEnded, note::OffsetForgotten>();
+  constexpr NoteSet kOfController =
+      NoteSet::of<note::QuorumRoleChanged, note::ControllerActive, note::ProcessEnded>();
   bool any = false;
   for (const Note& note : event.effects->notes) {
     any = any || cluster::kCommittedNotes.has(note.index());
     if (kOfEndings.has(note.index())) add_endings(scene, event, note);
+    if (kOfController.has(note.index())) follow_controller(scene, event, note);
     if (const auto* expired = note.get_if<note::SessionExpired>();
         expired != nullptr && std::get_if<CommandInput>(event.input) != nullptr)
       expired_early_.insert(expired->broker);
     if (!kOfBrokers.has(note.index())) continue;
-    if (note.is<note::ControllerActive>())
-      add(scene, {event.time, Entry::Kind::kController, event.node});
     fenced_.resize(scene.state.nodes().size(), true);
     for (const NodeIndex broker : scene.driver.roster().brokers) {
       const checkers::NodeState& state = scene.state.node(broker);

@@ -21,6 +21,7 @@ class Milestones {
       kFenced,
       kUnfenced,
       kController,
+      kResigned,
       kLeads,
       kLeadsUnclean,
       kLeaderless,
@@ -53,12 +54,14 @@ class Milestones {
   };
   void changed(const Scene& scene, const checkers::PartitionState& partition, bool unclean);
   void add_endings(const Scene& scene, const world::EventView& event, const Note& note);
+  void follow_controller(const Scene& scene, const world::EventView& event, const Note& note);
   void add(const Scene& scene, Entry entry);
 
   std::vector<Entry> entries_;
-  std::vector<Before> partitions_;  // by PartitionState::index
-  std::vector<bool> fenced_;        // by node
-  std::set<NodeId> expired_early_;  // by a command, and not fenced yet
+  std::vector<Before> partitions_;       // by PartitionState::index
+  std::vector<bool> fenced_;             // by node
+  std::set<NodeId> expired_early_;       // by a command, and not fenced yet
+  std::optional<NodeIndex> controller_;  // the last to become active, until it resigns
   std::uint64_t left_out_ = 0;
   FailoverLog failovers_;
 };

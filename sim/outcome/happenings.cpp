@@ -40,6 +40,8 @@ std::string text_of(const Milestones::Entry& entry, const Run& run, const Outcom
       return node + (run.suite().state().has_zookeeper() ? " is registered" : " is unfenced");
     case Kind::kController:
       return node + " becomes the active controller";
+    case Kind::kResigned:
+      return node + " is no longer the active controller";
     case Kind::kLeads:
       return fmt::format("{} leads {}", node, partitions);
     case Kind::kLeadsUnclean:

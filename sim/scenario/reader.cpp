@@ -147,7 +147,8 @@ void Reader::texts(const Field& f, std::vector<std::string>& member, TextKind ki
     return;
   }
   if (!expect(here, Value::Kind::kList, "a string or a list of strings")) return;
-  if (here.value->items.empty()) wrong(here, "this list is empty");
+  // An empty list of rules has one meaning. One of topics or nodes could mean none or all.
+  if (here.value->items.empty() && kind != TextKind::kRule) wrong(here, "this list is empty");
   for (std::size_t i = 0; i < here.value->items.size(); ++i) {
     read_text(item(here, i), member.emplace_back(), kind);
   }

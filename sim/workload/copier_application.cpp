@@ -216,7 +216,7 @@ void CopierApplication::rewind(Back back, Calls& out) {
   for (Place& place : places_) {
     const auto range = ranges_.find(place.partition);
     if (range == ranges_.end()) continue;
-    client::SeekTarget to{Kind::kCommitted, 0, std::nullopt};
+    client::SeekTarget to{Kind::kCommitted, 0, std::nullopt, range->second.from};
     if (back == Back::kToPoll) to = {Kind::kOffset, range->second.from.value(), std::nullopt};
     out.add(CommandId(next_command_++), seek_command(place.partition, to));
     place.read.reset();

@@ -24,9 +24,9 @@ def check_wait(lab, count, took):
     has(limited(lab, count, 600), as_expected=True)
 
 
-def teller(lab):
+def teller(lab, name='teller'):
     """Without the topic's metadata librdkafka holds its first record for a second: a true wait."""
-    bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
+    bank = confluent_kafka.Producer(config(lab, name, transactional_id='bank'))
     bank.init_transactions(PATIENCE_S)
     bank.list_topics('orders', PATIENCE_S)
     return bank
@@ -68,6 +68,19 @@ def test_transaction_that_cannot_end_waits(error):
         bank.commit_transaction(PATIENCE_S)
         check_wait(lab, TRANSACTIONS, time.monotonic() - began)
         says(lab.judge()['report'], 'transactions of bank stalled', error)
+
+
+def test_waits_of_clients_that_take_turns_with_a_transactional_id_add_up():
+    with Lab() as lab:
+        error = {'api': 'EndTxn', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}
+        for name in 'pod-a', 'pod-b':
+            bank = teller(lab, name)
+            bank.begin_transaction()
+            bank.produce('orders', 'goods', '0')
+            bank.flush(PATIENCE_S)
+            lab.fault({'error code': error, 'for': '4s'})
+            bank.commit_transaction(PATIENCE_S)
+        check(lab.judge()['counts'][TRANSACTIONS] >= 6, 'the two waits are not added')
 
 
 def begin(lab):

@@ -6,6 +6,7 @@ import io
 import json
 import logging
 import pathlib
+import re
 import socket
 import ssl
 import sys
@@ -14,7 +15,7 @@ import time
 
 import labs
 from labs import Lab, has, program, same, says, with_each
-from serving import PATIENCE_S, check, eventually
+from serving import PATIENCE_S, check, eventually, kcat
 
 try:
     import confluent_kafka
@@ -89,6 +90,21 @@ def test_the_verdict_counts_records_through_a_leader_crash(options):
         has(lab.passes(acked=2)['counts'], failed_authentications=0, denied_requests=0)
         files = pathlib.Path(lab.ready['security']['java_file']).parent
     check(not files.exists(), f'{files} is left behind')
+
+
+@with_each('kcat', 'confluent-kafka')
+def test_a_scram_login_that_kafka_4_refuses_has_a_note(client):
+    """librdkafka stopped repeating its nonce with version 2.6.1."""
+    with secured('sasl') as lab:
+        version = confluent_kafka.libversion()[0]
+        if client == 'kcat':
+            version = re.search(r'librdkafka ([\d.]+)', kcat('unused', '-V'))[1]
+            options = [f'-X{name}={value}' for name, value in settings(lab).items()]
+            kcat(f'127.0.0.1:{lab.ports[1]}', *options, '-P', '-t', 'orders', text='a\n')
+        else:
+            same(Shop(lab).place(), None)
+        repeats = tuple(map(int, re.findall(r'\d+', version)[:3])) < (2, 6, 1)
+        same('repeats its SCRAM nonce' in lab.passes(acked=1)['report'], repeats)
 
 
 def test_a_wrong_password_is_no_pass():

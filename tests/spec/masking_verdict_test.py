@@ -236,6 +236,40 @@ class Waits(unittest.TestCase):
                       faults=[leaves, {'at': '20s', 'delete topic': 't'}])
         self.assertAlmostEqual(result['counts']['longest unread'], 10000, delta=200)
 
+    def test_records_wait_for_a_group_that_has_unsubscribed(self):
+        drops = {'at': '10s', 'subscribe': {'target': 'members(g)', 'topics': ['out']}}
+        for records, verdict in (1000, 'inconclusive'), (100, 'pass'):
+            result = case(clients=[source('t', records=records), member()], faults=[drops],
+                          expect={'at most': {'longest end-to-end latency': '5s'}})
+            self.assertEqual(result['verdict'], verdict)
+
+    def test_auditors_do_not_dilute_the_records_that_a_group_has_missed(self):
+        """It misses 60 records, or 2, of the 1,200 that it and the other consumer should get."""
+        auditors = {'consumer': {'name': 'auditor', 'assign': 't', 'start': '30s', 'count': 12}}
+        for leaves, verdict in ('27s', 'inconclusive'), ('29.9s', 'pass'):
+            result = case(clients=[source('t', start='2s'), member(), auditors,
+                                   {'consumer': {'name': 'other', 'assign': 't'}}],
+                          faults=[{'at': leaves, 'leave': 'members(g)'}],
+                          expect={'at most': {'p99 end-to-end latency': '500ms'}})
+            self.assertGreater(result['counts']['undelivered'], 0)
+            self.assertEqual(result['verdict'], verdict)
+
+    def test_another_topic_gives_no_latency_to_one_that_was_never_read(self):
+        result = case(clients=[source('t', start='10s'), member(), source(),
+                               {'consumer': {'name': 'other', 'assign': 'in'}}],
+                      faults=[{'at': '5s', 'leave': 'members(g)'}],
+                      expect={'at most': {'p99 end-to-end latency in t': '60s'}})
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertIn('no delivered record', str(result['reasons']))
+
+    def test_a_deletion_does_not_make_lost_decidable_with_acks_0(self):
+        result = case(clients=[source('t', config={'acks': 0})],
+                      faults=[{'at': '5s', 'for': '15s', 'power loss': 'leader(t-0)'},
+                              {'at': '29s', 'delete records': {'partition': 't-0', 'before': 5}}],
+                      expect={'at most': {'lost': 0}})
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertIn('no acknowledged record', str(result['reasons']))
+
     def test_a_healthy_producer_hides_no_stuck_one_with_acks_0(self):
         stuck = 'client(stuck-1)'
         result = case(clients=[source(), source(name='stuck', rate='5/s', config={'acks': 0})],

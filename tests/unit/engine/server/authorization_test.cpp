@@ -152,6 +152,27 @@ TEST_CASE("each fetch is checked for the whole of its session, whoever began it"
   CHECK(cluster.noted<note::RequestDenied>(1).size() == 3);
 }
 
+TEST_CASE("a denied partition does not end the wait of a fetch, unless no other is left") {
+  Secured cluster;
+  cluster.add(Permission::kAllow, Op::kRead, On::kTopic, "open");
+  const auto is_held = [&](std::initializer_list<const char*> topics) {
+    auto request = std::make_shared<protocol::FetchRequest>();
+    request->max_wait_ms = 500;
+    request->min_bytes = 1;
+    for (const char* name : topics) {
+      request->topics.emplace_back().topic = name;
+      request->topics.back().partitions.emplace_back().partition_max_bytes = 1 << 20;
+    }
+    const Instant asked = cluster.now();
+    const auto answer = cluster.alice().call<protocol::FetchResponse>(request, 12);
+    CHECK(answer->responses.back().partitions.at(0).error_code ==
+          ErrorCode::kTopicAuthorizationFailed);
+    return cluster.now() - asked >= milliseconds(500);
+  };
+  CHECK(is_held({"open", "closed"}));
+  CHECK_FALSE(is_held({"closed"}));
+}
+
 TEST_CASE("a regex subscription follows the ACLs") {
   Secured cluster;
   cluster.add(Permission::kAllow, Op::kRead, On::kGroup, "g");

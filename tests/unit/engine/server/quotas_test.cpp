@@ -174,6 +174,20 @@ TEST_CASE("request_percentage limits the number of requests, by a second at most
   CHECK(ask(lab.servers.connect().named("other")) == 0);
 }
 
+TEST_CASE("a consumer over its request_percentage gets no records, and gets them later") {
+  QuotaLab lab;
+  Servers::Client& client = lab.servers.connect();
+  QuotaLab::put(client, 1);
+  lab.set({"client-id", "test"}, "request_percentage", 1);
+  CHECK(QuotaLab::get(client, 0).batches == 1);
+  for (int i = 0; i < 1300; ++i) lab.servers.connect().send(ask_metadata({}), 12);
+  const QuotaLab::Fetched throttled = QuotaLab::get(lab.servers.connect(), 0);
+  CHECK(throttled.throttle_ms == 1000);
+  CHECK(throttled.batches == 0);
+  lab.servers.run_for(seconds(12));
+  CHECK(QuotaLab::get(client, 0).batches == 1);
+}
+
 TEST_CASE("a client has one bucket of mutations, whichever broker it asks") {
   QuotaLab lab(3);
   lab.set({"client-id", "test"}, "controller_mutation_rate", 1);
