@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/mark.hpp"
 #include "engine/base/note_group.hpp"
 #include "engine/client/consumer.hpp"
 #include "engine/config/rules.hpp"
@@ -251,11 +252,15 @@ const Consumer::Partition* Consumer::awaited_offset() const {
 bool Consumer::holds_fetches(Context& c) {
   if (!group_ || !std::holds_alternative<HeartbeatMembership>(group_->place)) return false;
   Instant& until = group_->fetches_held_until;
-  if (awaited_offset() == nullptr) {
+  const Partition* awaited = awaited_offset();
+  if (awaited == nullptr) {
     until = kNever;
     return false;
   }
   const bool gives_up = until <= c.now();
+  // Java's poll throws then, unless only pending offsets are missing.
+  MARK_IF(gives_up && awaited->last_error != ErrorCode::kUnstableOffsetCommit,
+          "client: a member's OffsetFetch times out");
   if (gives_up || until == kNever) until = c.now() + milliseconds(config_.default_api_timeout_ms);
   return !gives_up;
 }

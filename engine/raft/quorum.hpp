@@ -99,6 +99,8 @@ class Quorum {
   void resign(rpc::Port& port);
   // After resign(): no leadership is held, and a successor or every voter knows it.
   [[nodiscard]] bool resigned() const;
+  // False while requests and timers wait for its disk.
+  [[nodiscard]] bool takes_input() const;
 
   [[nodiscard]] std::optional<Event> next_event() {
     if (events_.empty()) return std::nullopt;
@@ -180,7 +182,6 @@ class Quorum {
   void answer(rpc::Port& port, rpc::RequestId request, MessageRef body);
   void fail(rpc::Port& port, std::string reason);
   [[nodiscard]] bool holding() const { return phase_ != Phase::kRunning || persisting_; }
-  [[nodiscard]] bool takes_input() const;
   // Remembers the sender as a stranger when its cluster is another.
   [[nodiscard]] bool cluster_id_ok(const std::optional<std::string>& cluster_id,
                                    std::int32_t sender);

@@ -56,8 +56,9 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
         milliseconds(3 * step.server.setup()->config.broker.controller_quorum_fetch_timeout_ms);
     const Instant now = step.at.clocks.monotonic;
     Instant& since = deposed_.try_emplace(quorum->epoch(), now).first->second;
-    // A paused or slowed process may have inputs to handle before its timers.
-    if (step.server.timers().next_deadline() <= now) since = now;
+    // A paused or slowed process may have inputs to handle before its timers, and a leader's timers
+    // wait for its sync.
+    if (step.server.timers().next_deadline() <= now || !quorum->takes_input()) since = now;
     const auto& voters = quorum->leading()->progress.voters();
     const auto fetching = std::ranges::count_if(
         voters, [&](const auto& one) { return one.second.last_fetch >= now - limit; });

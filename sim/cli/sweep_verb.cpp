@@ -86,11 +86,12 @@ ExitCode report(const explore::SweepResult& result, const explore::ResultsOf& wh
   }
   const std::string text = format == Format::kJson ? explore::to_json(result, wall_s)
                                                    : explore::to_text(result, of.command_words);
-  const bool written =
-      write_for_ci(ci, ci.wanted() ? checked_runs(result, of) : std::vector<run::CheckedRun>{});
-  if (!print(text) || result.trouble || !written) return ExitCode::kOwnFailure;
+  const bool failed =
+      !print(text) || result.trouble || (!result.complete && result.out_of_memory.empty());
+  auto runs = ci.wanted() ? checked_runs(result, of) : std::vector<run::CheckedRun>{};
+  if (failed) runs.push_back(own_failure_case(whose.path));
+  if (!write_for_ci(ci, runs) || failed) return ExitCode::kOwnFailure;
   if (!result.out_of_memory.empty()) return ExitCode::kBadInput;
-  if (!result.complete) return ExitCode::kOwnFailure;
   if (!result.failures.empty()) return ExitCode::kNotAsExpected;
   const bool any = result.seeds > 0 || result.asked == 0;
   const bool whole = any && result.stopped != explore::Stopped::kMissing &&

@@ -22,6 +22,16 @@ bool write_for_ci(const CiOutput& ci, const std::vector<run::CheckedRun>& runs) 
   return file.good();
 }
 
+run::CheckedRun own_failure_case(const std::string& file) {
+  return {file,
+          file,
+          std::nullopt,
+          run::Verdict::kInconclusive,
+          false,
+          "the command itself has failed; its output has the cause",
+          ""};
+}
+
 ExitCode refuse_for_ci(const CiOutput& ci, const std::string& file, ExitCode code) {
   // With swapped arguments, --junit names an input.
   if (const int first = std::ifstream(ci.junit).peek(); first != EOF && first != '<') return code;

@@ -11,6 +11,8 @@ namespace logarium::cli {
 // False, and complained of, when the file cannot be written.
 [[nodiscard]] bool write_for_ci(const CiOutput& ci, const std::vector<run::CheckedRun>& runs);
 
+// The error case that keeps a report from being green when the command exits with kOwnFailure.
+[[nodiscard]] run::CheckedRun own_failure_case(const std::string& file);
 // Replaces the report of an earlier command with an error. Returns `code`.
 ExitCode refuse_for_ci(const CiOutput& ci, const std::string& file, ExitCode code);
 // Whether --junit names one of the other files of the command; then it has been complained of.

@@ -263,6 +263,7 @@ ExitCode run_folder(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
            "the scenario cannot be run: " + why,
            scenario::program_command() + " scenario validate " + shell_word(entry.path)});
     }
+    if (code == ExitCode::kOwnFailure) runs.push_back(own_failure_case(entry.path));
     if (weight(code) > weight(worst)) worst = code;
     if (Interrupt::asked() && &entry != &all.back()) {
       const std::string rest = fmt::format("the scenarios after {} were not run", entry.path);
@@ -294,6 +295,7 @@ ExitCode run(const RunVerb& verb) {
   const bool folder = std::filesystem::is_directory(verb.scenario, ignored);
   const ExitCode code = folder ? run_folder(verb, runs) : run_file(verb, runs);
   if (runs.empty()) return refuse_for_ci(verb.ci, verb.scenario, code);
+  if (!folder && code == ExitCode::kOwnFailure) runs.push_back(own_failure_case(verb.scenario));
   return write_for_ci(verb.ci, runs) ? code : ExitCode::kOwnFailure;
 }
 

@@ -170,7 +170,10 @@ Duration Counter::longest_unsubscribed(const Filter& filter) const {
 // Records that were not delivered have no latency. Each may have waited as long as any record.
 std::int64_t Counter::doubt_of_delivery(const scenario::CountName& name) const {
   Counts counts = within(name);
-  const std::int64_t missed = counts["skipped"] + counts["undelivered"];
+  std::int64_t missed = counts["skipped"] + counts["undelivered"];
+  for (const Records::Consumer& one : outcome_.records.consumers) {
+    if (has_topic(name, one.account.topic)) missed += one.account.deleted;
+  }
   if (missed == 0) return 0;
   history::Latencies all = end_to_end_latencies(name);
   all.add(std::max(milliseconds(counts["longest unread"]), longest_unsubscribed(name)),

@@ -239,6 +239,19 @@ void add_missed_by_replicas(Outcome& outcome, const Run& run) {
                     some_of(tombstones, 3)));
 }
 
+// What has passed here, and fails on Apache Kafka or with its Java client.
+void add_worse_on_kafka(Outcome& outcome, const Run& run) {
+  if (run.hindrances().marker_waited() && !run.suite().state().has_zookeeper())
+    outcome.remarks.emplace_back(
+        "a transaction ended while one of its partitions had no leader; Kafka 4.3.0 to 4.4.0 then "
+        "drops the marker (KAFKA-20734), as a run without the rule markers-wait-for-leader shows");
+  if (run.hindrances().repeated_nonce()) outcome.remarks.emplace_back(security::kRepeatedNonce);
+  if (run.hindrances().offsets_timed_out())
+    outcome.remarks.emplace_back(
+        "a KIP-848 member could not fetch its committed offsets for default.api.timeout.ms; Java's "
+        "poll() may throw TimeoutException then, and the simulated application polls again");
+}
+
 void add_expired_producers(Outcome& outcome) {
   std::set<std::string> topics;
   for (const checkers::ExcuseUse& use : outcome.excuses) {
@@ -429,11 +442,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_early_deletions(outcome, run, evidence);
   add_record_advice(outcome, run, evidence);
   add_missed_by_replicas(outcome, run);
-  if (run.hindrances().marker_waited() && !run.suite().state().has_zookeeper())
-    outcome.remarks.emplace_back(
-        "a transaction ended while one of its partitions had no leader; Kafka 4.3.0 to 4.4.0 then "
-        "drops the marker (KAFKA-20734), as a run without the rule markers-wait-for-leader shows");
-  if (run.hindrances().repeated_nonce()) outcome.remarks.emplace_back(security::kRepeatedNonce);
+  add_worse_on_kafka(outcome, run);
   add_expired_producers(outcome);
   add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {

@@ -367,10 +367,13 @@ Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
   if (request.blocker.role == client::Blocker::Role::kLeader) return of_fetch(id, request);
   const std::string& group = history_.readers()[id].group;
   const PartitionState* offsets = home(group::kOffsetsTopic, group);
-  Cause cause = request.blocker.error == ErrorCode::kUnstableOffsetCommit && offsets != nullptr
-                    ? missed_marker(*offsets, leader_of(*offsets), offsets->ghost_end)
-                          .value_or(open_transaction(Why::kPendingOffsets, *offsets))
-                    : in_step(of_coordinator(request, group), Cause::Step::kJoin);
+  constexpr ErrorCode kUnstable = ErrorCode::kUnstableOffsetCommit;
+  const bool pending = request.blocker.error == kUnstable && offsets != nullptr &&
+                       (!clues_.injected_errors.contains({request.client, kUnstable}) ||
+                        !scene_.state.transactions().of(*offsets).open.empty());
+  Cause cause = pending ? missed_marker(*offsets, leader_of(*offsets), offsets->ghost_end)
+                              .value_or(open_transaction(Why::kPendingOffsets, *offsets))
+                        : in_step(of_coordinator(request, group), Cause::Step::kJoin);
   if (cause.why != Why::kUnknown && !effect.empty()) cause.effect = effect;
   return cause;
 }

@@ -442,7 +442,10 @@ Cause Blame::of_lookup(const Request& request) const {
     return {Why::kRefused, {}, {}, refusal->second.error};
   }
   // A producer backs off before it looks for the coordinator that has refused it.
-  if (blocker.role == client::Blocker::Role::kTransactionCoordinator && !blocker.asked &&
+  const bool of_producer = blocker.role == client::Blocker::Role::kTransactionCoordinator ||
+                           (blocker.role == client::Blocker::Role::kGroupCoordinator &&
+                            request.records == Message::Direction::kRequest);
+  if (of_producer && !blocker.asked &&
       (blocker.error == protocol::ErrorCode::kNotCoordinator ||
        blocker.error == protocol::ErrorCode::kCoordinatorNotAvailable))
     return {Why::kRefused, {}, {}, blocker.error};

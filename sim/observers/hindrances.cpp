@@ -23,13 +23,7 @@ std::uint64_t throttled_in(const Effects& effects) {
 
 void Hindrances::on_event(const world::EventView& event) {
   if (quotas_) throttled_ += throttled_in(*event.effects);
-  for (const std::string_view mark : event.effects->marks) {
-    if (mark == "server: a producer with acks=0 is throttled") ++throttled_silently_;
-    marker_waited_ = marker_waited_ || mark == "txn: a marker's partition has no leader";
-    repeated_nonce_ = repeated_nonce_ || mark == "server: a client repeats its SCRAM nonce";
-    held_back_ = held_back_ || mark == "replica: a follower is throttled" ||
-                 mark == "replica: a follower throttles itself";
-  }
+  for (const std::string_view mark : event.effects->marks) ++marks_[mark];
   for (const Note& note : event.effects->notes) {
     if (const auto* answered = note.get_if<note::ProduceAnswered>()) {
       if (answered->error != 0) ++partitions_[answered->partition].refused[answered->error];
@@ -39,6 +33,28 @@ void Hindrances::on_event(const world::EventView& event) {
       if (produce) ++injected_[injected->error];
     }
   }
+}
+
+std::uint64_t Hindrances::throttled_silently() const {
+  const auto found = marks_.find("server: a producer with acks=0 is throttled");
+  return found == marks_.end() ? 0 : found->second;
+}
+
+bool Hindrances::held_back() const {
+  return marks_.contains("replica: a follower is throttled") ||
+         marks_.contains("replica: a follower throttles itself");
+}
+
+bool Hindrances::marker_waited() const {
+  return marks_.contains("txn: a marker's partition has no leader");
+}
+
+bool Hindrances::repeated_nonce() const {
+  return marks_.contains("server: a client repeats its SCRAM nonce");
+}
+
+bool Hindrances::offsets_timed_out() const {
+  return marks_.contains("client: a member's OffsetFetch times out");
 }
 
 const Hindrances::OfPartition* Hindrances::find(PartitionRef partition) const {

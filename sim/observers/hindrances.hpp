@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string_view>
 
 #include "engine/base/ids.hpp"
 #include "sim/observers/scene.hpp"
@@ -27,19 +28,22 @@ class Hindrances {
   [[nodiscard]] bool watches_quotas() const { return quotas_; }
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
   // Requests with acks=0 that were throttled. They have no response.
-  [[nodiscard]] std::uint64_t throttled_silently() const { return throttled_silently_; }
+  [[nodiscard]] std::uint64_t throttled_silently() const;
   // Whether a replication throttle held a follower back.
-  [[nodiscard]] bool held_back() const { return held_back_; }
+  [[nodiscard]] bool held_back() const;
   // Whether a transaction ended while one of its partitions had no leader.
-  [[nodiscard]] bool marker_waited() const { return marker_waited_; }
+  [[nodiscard]] bool marker_waited() const;
   // Whether a real client logged in with a SCRAM nonce that Kafka 4 refuses.
-  [[nodiscard]] bool repeated_nonce() const { return repeated_nonce_; }
+  [[nodiscard]] bool repeated_nonce() const;
+  // Whether a KIP-848 member lacked its committed offsets for default.api.timeout.ms.
+  [[nodiscard]] bool offsets_timed_out() const;
 
  private:
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
-  bool quotas_ = false, held_back_ = false, marker_waited_ = false, repeated_nonce_ = false;
-  std::uint64_t throttled_ = 0, throttled_silently_ = 0;
+  std::map<std::string_view, std::uint64_t> marks_;  // how often each was reached
+  bool quotas_ = false;
+  std::uint64_t throttled_ = 0;
 };
 
 }  // namespace logarium::run

@@ -35,6 +35,7 @@ struct SitesOutcome {
     std::string client, from, to;
     Duration at, took;
     bool recovered = false;  // else `took` reaches to its next move or to the end of the run
+    bool of_group = false;   // `client` names a group; a producer may have the same name
   };
   // A group that has failed over. A copy counts as the record that it was made from.
   struct Group {

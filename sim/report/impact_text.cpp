@@ -60,7 +60,7 @@ bool shares_causes(const Impact::Wait& wait, const Impact::Wait& other) {
       const Cause &a = one.cause, &b = shown->cause;
       const bool advised = !a.advice.setting.empty() && !b.advice.setting.empty();
       return a.why == b.why && a.node == b.node && a.peer == b.peer && a.error == b.error &&
-             a.detail == b.detail &&
+             a.detail == b.detail && a.effect == b.effect &&
              (!advised ||
               (a.advice.setting == b.advice.setting && a.advice.value == b.advice.value));
     });

@@ -104,14 +104,17 @@ void Ledger::follow(const workload::Application& application, Client& client, Du
   for (; client.sends_seen < history.sends().size(); ++client.sends_seen) {
     const workload::SendOp send = history.sends()[client.sends_seen];
     if (send.error != 0 || send.partition == workload::SendOp::kNoPartition) continue;
+    const bool open = made != nullptr && made->open();
     client.acks.push_back({send.uid, history.partitions()[send.partition], send.offset, now,
-                           made != nullptr && made->open() ? kForever : now});
+                           open ? kForever : now, !open});
   }
   if (made != nullptr &&
       std::exchange(client.transactions_seen, made->ended().size()) < made->ended().size()) {
     for (auto ack = client.acks.rbegin(); ack != client.acks.rend() && ack->promised == kForever;
-         ++ack)
+         ++ack) {
       ack->promised = now;
+      ack->committed = made->ended().back().learned == note::TransactionOutcome::kCommitted;
+    }
   }
   while (client.deliveries.size() < history.uids().size())
     client.deliveries.push_back({history.uids()[client.deliveries.size()], now});

@@ -48,6 +48,7 @@ class Ledger {
     std::optional<Offset> offset;
     Duration at;        // with acks=0: when it was sent
     Duration promised;  // the same; in a transaction, when its application learned how that ended
+    bool committed = true;  // as far as its application knows
   };
   struct Delivery {
     Uid uid = 0;

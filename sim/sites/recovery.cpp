@@ -94,7 +94,8 @@ class Recovery {
         run_.sites()[move.to].name(),
         move.at,
         back - since,
-        recovered};
+        recovered,
+        !client.group.empty()};
   }
 
   [[nodiscard]] SitesOutcome::Group group(const std::string& name) const {
@@ -126,6 +127,7 @@ class Recovery {
       if (move.at >= positioned && run_.failovers().client_of(move.traveller).group == name)
         began = std::min(began, move.at);
     }
+    if (!subscribed.empty()) add_unstarted(name, subscribed);
     add_sources(subscribed);
     const SitesOutcome::Group got{
         name, std::ssize(reads),
@@ -196,6 +198,21 @@ class Recovery {
     }
   }
 
+  // Members that moved before their start still want the topics of their home site.
+  void add_unstarted(const std::string& group, std::map<const Site*, TopicNames>& topics) const {
+    const auto& travellers = run_.plan().layout.travellers;
+    for (std::size_t i = 0; i < travellers.size(); ++i) {
+      const Site& home = run_.sites()[travellers[i].home];
+      const scenario::Client& client = client_at(i, travellers[i].home);
+      const auto started = [&home](world::NodeIndex node) {
+        return home.ledger().clients().contains(node);
+      };
+      if (client.group == group &&
+          std::ranges::none_of(run_.failovers().nodes_of(i, travellers[i].home), started))
+        topics[&home].insert(client.topics.begin(), client.topics.end());
+    }
+  }
+
   // Whoever reads a copy wants the records of its source, also those that were never copied.
   void add_sources(std::map<const Site*, TopicNames>& topics) const {
     const std::vector<scenario::Flow>& flows = run_.plan().layout.flows;
@@ -230,7 +247,10 @@ class Recovery {
       for (const Ledger::Ack& ack : client.acks) {
         const auto partition = partitions.find(ack.partition);
         if (partition == partitions.end()) continue;
-        if (!ack.offset || site.is_committed(*partition->second, *ack.offset)) out.push_back(&ack);
+        // Another record may have taken the offset of a lost one.
+        if (stored(site, ack) == nullptr ? ack.committed
+                                         : site.is_committed(*partition->second, *ack.offset))
+          out.push_back(&ack);
       }
     }
     return out;

@@ -104,10 +104,11 @@ std::vector<std::string> not_recovered(const run::SitesOutcome& across) {
   const auto& times = across.recovery_times;
   for (auto time = times.begin(); time != times.end(); ++time) {
     const bool moved_on = std::any_of(time + 1, times.end(), [&time](const auto& later) {
-      return later.client == time->client && later.from == time->to;
+      return later.client == time->client && later.of_group == time->of_group &&
+             later.from == time->to;
     });
     const bool idle = std::ranges::any_of(across.groups, [&time](const auto& group) {
-      return group.name == time->client && group.never == 0;
+      return time->of_group && group.name == time->client && group.never == 0;
     });
     if (!time->recovered && !moved_on && !idle)
       out.push_back(printable(time->client) + " at " + time->to);

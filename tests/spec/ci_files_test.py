@@ -45,6 +45,15 @@ class InFolder(unittest.TestCase):
         message = ElementTree.parse(self.report).find('.//failure').get('message')
         self.assertEqual(message.count('expected at '), 2, message)
 
+    def test_a_command_that_fails_itself_leaves_no_green_report(self):
+        path = self.save('all/a.json', PASSES)
+        for command in ('run', path), ('run', path.parent), ('sweep', path, '--seeds', '1'):
+            with open('/dev/full', 'w') as full:
+                done = subprocess.run([PROGRAM, *command, '--junit', self.report], stdout=full,
+                                      stderr=subprocess.DEVNULL, check=False, timeout=300)
+            errors = ElementTree.parse(self.report).findall('.//error')
+            self.assertEqual((done.returncode, len(errors)), (4, 1), command)
+
     def test_links_are_followed_once(self):
         folder = self.save('all/b.json', PASSES).parent
         (folder / 'more').symlink_to(self.save('real/a.json', FAILS).parent)

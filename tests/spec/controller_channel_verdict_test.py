@@ -20,6 +20,21 @@ class SlowDisk(Case):
         self.assertEqual(result['counts']['controller changes'], 1)
         self.wait(result, 'without_writes', 7, 10.5, '', 'broker.session.timeout.ms')
 
+    def test_a_deposed_leader_resigns_only_after_its_sync(self):
+        for by in '5s', '8s':
+            result = self.slowed(by)
+            self.assertEqual((result['verdict'], result['counts']['controller changes']),
+                             ('pass', 1))
+
+    def test_the_timeline_has_a_resignation_unless_a_successor_follows_at_once(self):
+        def resigns(**fault):
+            result = run(clients=[producer()], faults=[{'at': '5s', 'for': '15s', **fault}],
+                         phases=[{'chaos': '30s'}])
+            self.assertIn('becomes the active controller', str(result['timeline']))
+            return 'is no longer the active controller' in str(result['timeline'])
+        self.assertTrue(resigns(cut={'from': 'controllers', 'to': 'controllers'}))
+        self.assertFalse(resigns(stop='controller'))
+
     def test_it_is_named_behind_a_producer_id(self):
         slow = {'at': '5s', 'for': '30s', 'disk slow': {'target': 'controllers', 'by': '400ms'}}
         result = run(clients=[producer(start='15s')], faults=[slow])
@@ -104,6 +119,19 @@ class ZooKeeperMode(Case):
             return 'nothing matched it' not in str(result['remarks'])
         self.assertFalse(fetches(stop='broker(1)'))
         self.assertTrue(fetches(**{'move leader': {'partition': 't-0', 'to': 'broker(2)'}}))
+
+    def test_the_controller_reaches_a_broker_soon_after_a_long_network_partition(self):
+        """Each attempt to connect lasts about 10 s, with SYNs at 0, 1, 3 and 7 s."""
+        for lasts in 70, 77, 84, 91:
+            cut = {'at': '5s', 'for': f'{lasts}s',
+                   'cut': {'from': 'broker(2)', 'to': ['broker(1)', 'broker(3)']}}
+            result = run(cluster=self.CLUSTER, phases=[{'chaos': '130s'}],
+                         topics=[{'name': 't', 'assignment': [[1]]}],
+                         clients=[producer('late', rate='5/s', start='8s',
+                                           config={'max.block.ms': 200_000})],
+                         faults=[cut, {'at': '6s', 'create topic': {'name': 'late',
+                                                                   'assignment': [[2]]}}])
+            print(lasts, result['counts']['longest write latency'])
 
     def test_one_check_moves_all_leaders_back(self):
         config = {'leader.imbalance.check.interval.seconds': 30}

@@ -243,6 +243,14 @@ class Waits(unittest.TestCase):
                           expect={'at most': {'longest end-to-end latency': '5s'}})
             self.assertEqual(result['verdict'], verdict)
 
+    def test_records_that_are_deleted_unread_with_their_topic_have_waited(self):
+        deletion = {'at': '25s', 'delete topic': 't'}
+        for pauses, verdict in ('10s', 'inconclusive'), ('24.9s', 'pass'):
+            result = case(clients=[source('t', start='2s'), member()],
+                          faults=[{'at': pauses, 'pause': 'members(g)'}, deletion],
+                          expect={'at most': {'p99 end-to-end latency': '5s'}})
+            self.assertEqual(result['verdict'], verdict)
+
     def test_auditors_do_not_dilute_the_records_that_a_group_has_missed(self):
         """It misses 60 records, or 2, of the 1,200 that it and the other consumer should get."""
         auditors = {'consumer': {'name': 'auditor', 'assign': 't', 'start': '30s', 'count': 12}}

@@ -31,22 +31,34 @@ def latency_s(scenario):
 
 class CommittedOffsets(Case):
     def test_a_kip_848_member_stops_fetching_its_other_partitions(self):
+        """Java stalls for 23.7 s."""
         result = run(**taking_over('1/s', NEWER))
         wait, = [one for one in result['availability']['without_reads'] if one['topic'] == 't']
-        self.assertAlmostEqual(wait['total_s'], 22, delta=3)
+        self.assertAlmostEqual(wait['total_s'], 24, delta=1)
+        self.assertEqual(result['remarks'], [])
         self.assertRegex(wait['causes'][0]['text'],
                          'COORDINATOR_LOAD_IN_PROGRESS.*asks for no records of its other')
 
     def test_it_fetches_once_per_default_api_timeout(self):
-        self.assertAlmostEqual(latency_s(taking_over('1/s', NEWER, lasts=100)), 59, delta=2)
+        """Java's poll() throws after a stall of 59.2 s."""
+        result = run(**taking_over('1/s', NEWER, lasts=100))
+        self.assertAlmostEqual(result['counts']['longest unread'], 59_000, delta=1000)
+        self.assertIn('may throw TimeoutException', str(result['remarks']))
+
+    def test_an_injected_error_is_not_taken_for_a_transaction(self):
+        scenario = taking_over('1/s', NEWER, lasts=100)
+        scenario['faults'][1]['error code']['error'] = 'UNSTABLE_OFFSET_COMMIT'
+        result = run(**scenario)
+        self.wait(result, 'without_reads', 95, 100, 'UNSTABLE_OFFSET_COMMIT')
+        self.assertEqual(result['remarks'], [])
 
     def test_polls_that_return_records_keep_it_fetching(self):
         self.assertLess(latency_s(taking_over('100/s', NEWER)), 0.3)
 
     def test_each_poll_of_a_classic_member_blocks(self):
-        """It gets at most 500 of 1,000 records a second."""
+        """It gets at most 500 of 1,000 records a second. With Java a record waits for 13.0 s."""
         slow = taking_over('1000/s', COOPERATIVE, **{'poll timeout': '1s'})
-        self.assertAlmostEqual(latency_s(slow), 12, delta=1.5)
+        self.assertAlmostEqual(latency_s(slow), 13, delta=1)
         self.assertLess(latency_s(taking_over('1000/s', COOPERATIVE)), 0.5)
 
 
@@ -59,6 +71,7 @@ def handing_over():
 
 class Commits(Case):
     def test_a_repeated_commit_before_a_rebalance_has_the_newest_positions(self):
+        """Java delivers one record twice."""
         result = run(**handing_over())
         self.assertGreater(result['counts']['longest rebalance'], 15_000)
         self.assertLess(result['counts']['delivered twice'], 20)
@@ -77,6 +90,14 @@ class Copiers(Case):
                        faults=[{'at': '19s', 'for': '10s', 'latency': slow}],
                        )['counts']['aborted transactions']
         self.assertGreater(aborted('5s'), aborted('1ms') + 5)
+
+    def test_the_error_of_a_group_coordinator_that_refuses_offsets_is_named(self):
+        for error in 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR':
+            fault = {'at': '10s', 'for': '20s',
+                     'error code': {'api': 'TxnOffsetCommit', 'error': error}}
+            result = run(topics=[{'name': 'in'}, {'name': 'out'}], phases=[{'chaos': '40s'}],
+                         clients=[producer('in'), copier()], faults=[fault])
+            self.wait(result, 'without_commits', 19, 22, error)
 
     def test_one_without_a_committed_offset_goes_back_to_its_first_input(self):
         latest = {'consumer config': {'auto.offset.reset': 'latest', **COMMITTED}}

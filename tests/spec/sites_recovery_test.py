@@ -183,5 +183,43 @@ class Verdict(Case):
         self.assertRegex(page, r"(?s)Lost records.{0,300}Best is correct, with 0 records")
 
 
+class Lookalikes(Case):
+    def test_aborted_records_at_the_offsets_of_lost_ones_do_not_change_the_rpo(self):
+        """East loses what it wrote in the 10 s before its outage."""
+        faults = [{"at": "10s", "for": "10s", "cut": {"from": "east", "to": "west"}},
+                  {"at": "20s", "for": "3s", "power loss": "site(east)"}]
+        shop = {"producer": {"topic": "orders", "rate": "20/s", "records": 380}}
+        for timeout_ms in 2000, 60_000:
+            batch = {"producer": {"name": "batch", "topic": "orders", "start": "40s",
+                                  "transaction duration": "10s",
+                                  "config": {"transaction.timeout.ms": timeout_ms}}}
+            counts = self.counts(faults, {"clients": [shop, batch]}, phases=[{"chaos": "55s"}],
+                                 mirror={"consumer config": {"isolation.level": "read_committed"}},
+                                 expect=MAY_LOSE)
+            for name in "rpo records", "never mirrored":
+                self.assertAlmostEqual(counts[name], 180, delta=3)
+
+    def test_a_group_does_not_recover_for_a_producer_of_its_name(self):
+        namesake = {"producer": {"name": "billing", "topic": "invoices", "rate": "20/s"}}
+        east = {"topics": [{"name": "orders"}, {"name": "invoices"}],
+                "clients": [SHOP, BILLING, namesake]}
+        west = {"topics": [{"name": "invoices", "config": {"max.message.bytes": 70}}]}
+        out = self.result(two_sites([MOVE], east, west, expect={"at most": {"rto": "60s"}}), code=2)
+        self.assertIn("billing at west", str(out["reasons"]))
+
+    def test_a_group_that_moves_before_its_start_misses_the_topics_that_no_mirror_copies(self):
+        desk = {"producer": {"name": "desk", "topic": "refunds", "records": 300}}
+        for begins in "15s", "22s":
+            group = {"consumer": {"group": "billing", "topics": ["orders", "refunds"],
+                                  "start": begins,
+                                  "config": {"auto.offset.reset": "earliest"}}}
+            east = {"topics": [{"name": "orders"}, {"name": "refunds"}],
+                    "clients": [SHOP, desk, group]}
+            move = {"at": "20s", "fail over": {"from": "east", "to": "west",
+                                               "clients": ["billing"]}}
+            counts = self.counts([move], east, mirror={"topics": "orders"})
+            self.assertEqual(counts["never read"], 300 if begins == "22s" else 0)
+
+
 if __name__ == "__main__":
     unittest.main()

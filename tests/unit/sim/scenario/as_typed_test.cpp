@@ -120,6 +120,11 @@ TEST_CASE("a scenario as typed is the same model as its clean form") {
   CHECK(reading_of(typed) == clean);
 }
 
+TEST_CASE("an empty list of rules switches none off") {
+  CHECK(reading_of(R"({"name": "x", "rules": {"off": []}})") == reading_of(R"({"name": "x"})"));
+  CHECK(reading_of(R"({"name": "x"})").starts_with('{'));
+}
+
 TEST_CASE("comments, a byte order mark and line ends do not move the place of an error") {
   CHECK(reading_of("\uFEFF{ \"nme\": 1, \"name\": \"x\" }").starts_with("x.json:1:3: unknown key"));
   CHECK(reading_of("/* a\r\n b */ {\"name\": \"x\", // c\r\n /* d */ \"seed\": 1.5,\r\n}")
