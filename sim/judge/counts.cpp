@@ -44,7 +44,8 @@ class PartitionWaits {
   JoinedWaits<std::tuple<std::string_view, std::int32_t, std::uint32_t>> by_name_;
 };
 
-// A run does not wait for a topic without running subscribers. Its records wait until the deadline.
+// A run does not wait for a topic without running subscribers, nor for a partition that can have no
+// leader. Their records wait until the deadline.
 Duration lag_drain_time(const Run& run) {
   const std::optional<Instant> healed = run.driver().healed_at();
   if (!healed) return {};
@@ -57,7 +58,8 @@ Duration lag_drain_time(const Run& run) {
                (!is_member(run.world(), node) ||
                 subscribed_topics(run.world(), run.driver(), {node}).contains(topic));
       };
-      if (reader.joins && reading.waiting && std::ranges::none_of(reader.clients, runs))
+      if (reader.joins && reading.waiting &&
+          (!run.suite().state().find(ref)->leader || std::ranges::none_of(reader.clients, runs)))
         return run.driver().quiesce_within();
     }
   }

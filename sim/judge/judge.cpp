@@ -93,7 +93,12 @@ std::optional<Reason> not_read_back(const Outcome& outcome, const scenario::Mode
   const std::int64_t read = outcome.counts.at("acked read back");
   const std::int64_t acked = outcome.counts.at("acked") - deleted - values.uncommitted;
   const std::int64_t lost = outcome.records.lost();
-  if (read == acked || (model.expect.verdict == kExplainedLoss && read + lost >= acked)) return {};
+  // A lost record of an aborted transaction must not be exempt twice.
+  const std::int64_t both =
+      std::max<std::int64_t>(values.uncommitted - outcome.counts.at("aborted records"), 0);
+  if (read == acked ||
+      (model.expect.verdict == kExplainedLoss && read + lost - std::min(both, lost) >= acked))
+    return {};
   std::vector<std::string> others;
   if (lost > 0) others.push_back(fmt::format("{} were lost", lost));
   if (deleted > 0) others.push_back(fmt::format("{} more were deleted with their topics", deleted));

@@ -449,6 +449,15 @@ Cause Blame::of_lookup(const Request& request) const {
       (blocker.error == protocol::ErrorCode::kNotCoordinator ||
        blocker.error == protocol::ErrorCode::kCoordinatorNotAvailable))
     return {Why::kRefused, {}, {}, blocker.error};
+  for (const protocol::ErrorCode error :
+       {protocol::ErrorCode::kNotCoordinator, protocol::ErrorCode::kCoordinatorNotAvailable}) {
+    const auto injected = clues_.injected_errors.find({request.client, error});
+    if (blocker.kind == BlockerKind::kLookup && injected != clues_.injected_errors.end() &&
+        injected->second + kAnswerHolds >= scene_.world.now())
+      return {Why::kRefused, {}, {}, error};
+  }
+  if (auto cause = asked ? slow(*asked) : std::nullopt; cause && cause->why == Why::kSlowProcess)
+    return *cause;
   for (const NodeIndex any : scene_.driver.roster().brokers) {
     const bool tried = asked ? asked == any : blocker.asked || !reaches_any(request.client);
     if (tried && obstacle(request.client, any) == world::Obstacle::kDelay)

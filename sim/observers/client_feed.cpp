@@ -317,8 +317,8 @@ std::optional<KeyOrder::Place> ClientFeed::place_of(workload::Uid uid) const {
   const Client* sender = node ? &clients_[node->value()] : nullptr;
   if (sender != nullptr && sender->transfers) return std::nullopt;
   if (const auto sent = sender != nullptr && sender->reader ? sent_at(uid) : std::nullopt)
-    return KeyOrder::Place{kFirstGroup + *sender->reader, sent->ns};
-  return KeyOrder::Place{application, static_cast<std::int64_t>(workload::counter_of(uid))};
+    return KeyOrder::Place{kFirstGroup + *sender->reader, {*sent, uid}};
+  return KeyOrder::Place{application, {Instant{0}, uid}};
 }
 
 void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, Client& client) {

@@ -28,10 +28,11 @@ class KeyOrder {
   // REQUIRES: the history has the partition.
   void created(const history::History& history, PartitionRef ref);
 
+  using Order = std::pair<Instant, workload::Uid>;  // the time only if the source has many clients
   // A record's place among those of its source.
   struct Place {
     std::uint32_t source = 0;
-    std::int64_t order = 0;
+    Order order;
   };
   // Empty for a record whose order does not matter.
   using PlaceOf = std::function<std::optional<Place>(workload::Uid)>;
@@ -46,7 +47,7 @@ class KeyOrder {
 
  private:
   struct Latest {
-    std::int64_t order = 0;
+    Order order;
     PartitionIndex partition;
   };
   using Key = std::tuple<history::ReaderId, std::uint32_t, std::uint64_t>;  // source, hash

@@ -298,12 +298,6 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
   return places_missing(world, driver, state, excused);
 }
 
-std::string lag_of_groups(const world::World& world, const scenario::Driver& driver,
-                          const ClusterState& state, const Excused& excused) {
-  if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
-  return groups_missing(world, driver, state, excused);
-}
-
 // A limit on lag is about committed offsets, so the next automatic commit is awaited if it comes
 // before the deadline.
 bool awaits_commit(const world::World& world, const scenario::Driver& driver, Instant last_read) {
@@ -393,7 +387,9 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   const Excused excused = [&](const PartitionState& one) {
     return unavailable(world, driver, state, one);
   };
-  const std::string lag = lag_of_groups(world, driver, state, excused);
+  std::string lag = groups_missing(world, driver, state, excused);
+  if (!lag.empty()) lagging_until_ = world.now();
+  if (driver.plan().heal == scenario::HealKind::kQuorum) lag.clear();
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
   if (missing_.empty())
@@ -401,7 +397,6 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
   if (missing_.empty()) missing_ = transactions_missing(world, driver, state);
   if (missing_.empty()) missing_ = reads_missing(world, driver, state, excused);
-  if (!lag.empty()) lagging_until_ = world.now();
   if (missing_.empty()) missing_ = lag;
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;
   chatter_.look(world, idle && all_healed && missing_.empty());

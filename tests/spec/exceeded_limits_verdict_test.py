@@ -150,5 +150,15 @@ class ExpiredTransactionalIds(Case):
         self.assertEqual(lasted(result, 'commits', self.SETTING), 0)
 
 
+class RequestQuota(Case):
+    def test_a_consumer_that_stays_over_it_gets_records_in_bursts(self):
+        """On Kafka 4.4.0 the longest end-to-end latency is 11.1 s."""
+        quota = {'at': '5s', 'set quota': {'client.id': 'w-1', 'request_percentage': 1}}
+        result = chaos(45, quota, clients=[WRITER, member(name='w',
+                                                          config={'fetch.max.wait.ms': 0})])
+        self.assertAlmostEqual(result['counts']['longest end-to-end latency'], 11_000, delta=1000)
+        self.wait(result, 'without_reads', 30, 50, 'throttled by a quota')
+
+
 if __name__ == '__main__':
     unittest.main()

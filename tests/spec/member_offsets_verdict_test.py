@@ -76,6 +76,13 @@ class Commits(Case):
         self.assertGreater(result['counts']['longest rebalance'], 15_000)
         self.assertLess(result['counts']['delivered twice'], 20)
 
+    def test_the_error_of_a_refused_heartbeat_is_named(self):
+        fault = {'at': '8s', 'for': '30s',
+                 'error code': {'api': 'Heartbeat', 'error': 'COORDINATOR_NOT_AVAILABLE'}}
+        result = run(clients=[producer(), member(count=2)], faults=[fault],
+                     phases=[{'chaos': '40s'}])
+        self.wait(result, 'without_offset_commits', 20, 31, 'COORDINATOR_NOT_AVAILABLE')
+
 
 class Copiers(Case):
     def test_transactions_abort_until_a_cooperative_member_has_its_assignment(self):
