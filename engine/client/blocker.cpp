@@ -175,8 +175,8 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
 
 // Empty unless the partition waits for the committed offset of another one.
 std::optional<Blocker> Consumer::behind_offsets(const Outlook& view, const Partition& p) const {
-  const Partition* awaited = p.needs_committed() ? nullptr : awaited_offset();
-  if (awaited == nullptr || defers_positions() != Blocker::Deferred::kNo) return std::nullopt;
+  if (!group_ || p.needs_committed() || defers_positions() != Blocker::Deferred::kNo)
+    return std::nullopt;
   const auto is_idle = [&p](const FetchSession& session) {
     return session.node == p.session && !session.in_flight && session.buffered == 0;
   };
@@ -184,7 +184,8 @@ std::optional<Blocker> Consumer::behind_offsets(const Outlook& view, const Parti
                                              : group_->fetches_held_until != kNever &&
                                                    std::ranges::any_of(sessions_, is_idle);
   const bool blocked = p.state == State::kFetching && waiting_ && waiting_->blocked_until;
-  if (!held && !blocked) return std::nullopt;
+  const Partition* awaited = held || blocked ? awaited_offset() : nullptr;
+  if (awaited == nullptr) return std::nullopt;
   Blocker out = request_blocker(view, *awaited);
   out.deferred = held ? Blocker::Deferred::kRequestForOffsets : Blocker::Deferred::kPollForOffsets;
   return out;

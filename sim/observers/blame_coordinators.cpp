@@ -332,9 +332,12 @@ std::optional<Cause> Blame::unverified(const Request& request,
   const client::Blocker& blocker = request.blocker;
   const auto asked = blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
   if (!asked || blocker.kind != client::Blocker::Kind::kResponse ||
-      blocker.role == client::Blocker::Role::kTransactionCoordinator ||
-      std::ranges::count(clues_.stalled, request.client) == 0)
+      blocker.role == client::Blocker::Role::kTransactionCoordinator)
     return std::nullopt;
+  if (blocker.role == client::Blocker::Role::kGroupCoordinator && asked != coordinator &&
+      obstacle(*asked, *coordinator) == world::Obstacle::kDelay)
+    return Cause{Why::kUnverified, asked};
+  if (std::ranges::count(clues_.stalled, request.client) == 0) return std::nullopt;
   // It may still wait for a former coordinator.
   for (const NodeId id : state->replicas) {
     const std::optional<NodeIndex> other = scene_.state.server_index(id);

@@ -26,6 +26,11 @@ class SlowDisk(Case):
             self.assertEqual((result['verdict'], result['counts']['controller changes']),
                              ('pass', 1))
 
+    def test_so_does_one_whose_process_is_slow(self):
+        slow = {'at': '8s', 'for': '50s', 'slow node': {'target': 'controller', 'factor': 50_000}}
+        result = run(clients=[producer(rate='10/s')], phases=[{'chaos': '60s'}], faults=[slow])
+        self.assertEqual((result['verdict'], result['counts']['controller changes']), ('pass', 1))
+
     def test_the_timeline_has_a_resignation_unless_a_successor_follows_at_once(self):
         def resigns(**fault):
             result = run(clients=[producer()], faults=[{'at': '5s', 'for': '15s', **fault}],
@@ -131,7 +136,8 @@ class ZooKeeperMode(Case):
                                            config={'max.block.ms': 200_000})],
                          faults=[cut, {'at': '6s', 'create topic': {'name': 'late',
                                                                    'assignment': [[2]]}}])
-            print(lasts, result['counts']['longest write latency'])
+            after_heal_s = result['counts']['longest write latency'] / 1000 - (lasts - 3)
+            self.assertTrue(0 < after_heal_s < 6, after_heal_s)
 
     def test_one_check_moves_all_leaders_back(self):
         config = {'leader.imbalance.check.interval.seconds': 30}

@@ -246,10 +246,12 @@ class Waits(unittest.TestCase):
     def test_records_that_are_deleted_unread_with_their_topic_have_waited(self):
         deletion = {'at': '25s', 'delete topic': 't'}
         for pauses, verdict in ('10s', 'inconclusive'), ('24.9s', 'pass'):
-            result = case(clients=[source('t', start='2s'), member()],
+            result = case(clients=[source('t', start='2s', records=460), member()],
                           faults=[{'at': pauses, 'pause': 'members(g)'}, deletion],
                           expect={'at most': {'p99 end-to-end latency': '5s'}})
+            self.assertGreater(result['records']['consumers'][0]['deleted'], 0)
             self.assertEqual(result['verdict'], verdict)
+            self.assertEqual('cannot decide' in str(result['reasons']), verdict != 'pass')
 
     def test_auditors_do_not_dilute_the_records_that_a_group_has_missed(self):
         """It misses 60 records, or 2, of the 1,200 that it and the other consumer should get."""

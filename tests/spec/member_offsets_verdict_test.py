@@ -106,6 +106,16 @@ class Copiers(Case):
                          clients=[producer('in'), copier()], faults=[fault])
             self.wait(result, 'without_commits', 19, 22, error)
 
+    def test_a_slow_verification_of_its_offsets_is_the_cause_from_the_start(self):
+        slow = {'at': '8s', 'for': '30s',
+                'latency': {'api': 'AddPartitionsToTxn', 'messages': 'request', 'by': '5s'}}
+        result = run(topics=[{'name': 'in'}, {'name': 'out', 'assignment': [[1]]},
+                             {'name': '__transaction_state', 'assignment': [[1]]},
+                             {'name': '__consumer_offsets', 'assignment': [[2]]}],
+                     phases=[{'chaos': '40s'}], clients=[producer('in'), copier()], faults=[slow])
+        cause = self.wait(result, 'without_commits', 25, 31, 'not verified')
+        self.assertGreater(cause['lasted_s'], 25)
+
     def test_one_without_a_committed_offset_goes_back_to_its_first_input(self):
         latest = {'consumer config': {'auto.offset.reset': 'latest', **COMMITTED}}
         fence = {'api': 'EndTxn', 'error': 'PRODUCER_FENCED', 'count': 1}
