@@ -44,8 +44,7 @@ struct SaslListener {
 
 inline constexpr std::string_view kRepeatedNonce =
     "a client repeats its SCRAM nonce, as librdkafka before 2.6.1 does; Apache Kafka 4 refuses "
-    "such "
-    "a login";
+    "such a login";
 
 // What one round came to. It holds no secret.
 struct SaslResult {

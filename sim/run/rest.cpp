@@ -298,14 +298,18 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
   return places_missing(world, driver, state, excused);
 }
 
+bool is_limited(const scenario::Driver& driver, std::string_view count) {
+  return std::ranges::any_of(driver.plan().model.expect.at_most, [count](const auto& one) {
+    const auto name = scenario::parse_count_name(one.first);
+    return name && name.value().count->name == count;
+  });
+}
+
 // A limit on lag is about committed offsets, so the next automatic commit is awaited if it comes
 // before the deadline.
 bool awaits_commit(const world::World& world, const scenario::Driver& driver, Instant last_read) {
-  const bool limited = std::ranges::any_of(driver.plan().model.expect.at_most, [](const auto& one) {
-    const auto name = scenario::parse_count_name(one.first);
-    return name && name.value().count->name == "lag";
-  });
-  const std::optional<AutoCommits> commits = limited ? auto_commits(world) : std::nullopt;
+  const std::optional<AutoCommits> commits =
+      is_limited(driver, "lag") ? auto_commits(world) : std::nullopt;
   if (!commits) return false;
   const Instant committed = last_read + commits->longest + RestWatch::kQuiet;
   return world.now() < committed &&
@@ -389,7 +393,8 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   };
   std::string lag = groups_missing(world, driver, state, excused);
   if (!lag.empty()) lagging_until_ = world.now();
-  if (driver.plan().heal == scenario::HealKind::kQuorum) lag.clear();
+  if (driver.plan().heal == scenario::HealKind::kQuorum && !is_limited(driver, "lag drain time"))
+    lag.clear();
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
   if (missing_.empty())

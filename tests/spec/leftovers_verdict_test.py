@@ -32,6 +32,16 @@ class DrainTime(unittest.TestCase):
             result = run(clients=[producer(rate='50/s'), slow], phases=phases('20s', heal))
             self.assertAlmostEqual(result['counts']['lag drain time'], 33_000, delta=1000)
 
+    def test_records_that_wait_for_the_application_are_not_drained(self):
+        """The member has polled all 200 records at the heal, and needs 40 s for them."""
+        def drained_ms(**more):
+            return run(clients=[producer(records=200),
+                                member(start='5s', processing={'per record': '200ms'})],
+                       phases=phases('20s', 'quorum'), **more)['counts']['lag drain time']
+        self.assertAlmostEqual(drained_ms(expect={'at most': {'lag drain time': '10s'}}), 28_000,
+                               delta=1000)
+        self.assertEqual(drained_ms(), 60_000)
+
     def test_a_partition_that_stays_without_a_leader_is_never_drained(self):
         cut = {'from': 'client(w-1)', 'to': 'broker(1)'}
         result = run(topics=[{'name': 't', 'assignment': [[1, 2]],
