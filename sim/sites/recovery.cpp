@@ -265,9 +265,9 @@ class Recovery {
 
   // Null if the site has lost it, and with acks=0.
   [[nodiscard]] static const Ledger::Record* stored(const Site& site, const Ledger::Ack& ack) {
+    if (!ack.offset) return nullptr;
     const std::vector<Ledger::Record>& records = site.ledger().log(ack.partition).records;
-    const auto found = std::ranges::lower_bound(records, ack.offset.value_or(Offset(-1)), {},
-                                                &Ledger::Record::offset);
+    const auto found = std::ranges::lower_bound(records, *ack.offset, {}, &Ledger::Record::offset);
     return found != records.end() && found->uid == ack.uid ? &*found : nullptr;
   }
 
