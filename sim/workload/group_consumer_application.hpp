@@ -1,6 +1,6 @@
 #pragma once
 // GroupConsumerApplication: a member of a consumer group. It polls, works on what a poll gave it
-// for its processing time, commits as it is told to, and polls again. By default it also commits
+// for its processing time, commits as configured, and polls again. By default it also commits
 // before it gives partitions up. What it has read is in its History; what it owned and committed is
 // in its GroupHistory.
 //
