@@ -50,8 +50,7 @@ Duration lag_drain_time(const Run& run) {
   const std::optional<Instant> healed = run.driver().healed_at();
   if (!healed) return {};
   // After a heal of the quorum alone, a run without a limit on this count ends with lag.
-  if (run.plan().heal == scenario::HealKind::kQuorum && run.unrest().empty() &&
-      run.world().now() - run.rest().lagging_until() < RestWatch::kInterval)
+  if (run.plan().heal == scenario::HealKind::kQuorum && run.unrest().empty() && run.rest().lags())
     return run.driver().quiesce_within();
   for (const auto& [ref, partition] : run.history().partitions()) {
     for (const auto& [id, reading] : partition.readings) {

@@ -392,7 +392,8 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
     return unavailable(world, driver, state, one);
   };
   std::string lag = groups_missing(world, driver, state, excused);
-  if (!lag.empty()) lagging_until_ = world.now();
+  lags_ = !lag.empty();
+  if (lags_) lagging_until_ = world.now();
   if (driver.plan().heal == scenario::HealKind::kQuorum && !is_limited(driver, "lag drain time"))
     lag.clear();
   missing_ = servers_missing(world, driver, state);

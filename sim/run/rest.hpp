@@ -49,6 +49,8 @@ class RestWatch {
   [[nodiscard]] Instant overloaded_until() const { return overloaded_until_; }
   // When a member of a consumer group was last seen to have something left to read; 0 for never.
   [[nodiscard]] Instant lagging_until() const { return lagging_until_; }
+  // Whether the last look saw such a member.
+  [[nodiscard]] bool lags() const { return lags_; }
   // Who keeps whom busy with nothing to do, as of the last look.
   [[nodiscard]] const std::string& chatter() const { return chatter_.text(); }
 
@@ -59,6 +61,7 @@ class RestWatch {
   Instant unsettled_until_{0};
   Instant overloaded_until_{0};
   Instant lagging_until_{0};
+  bool lags_ = false;
   std::optional<std::uint64_t> changes_;  // elections, ISR changes, fencings, resets
   Chatter chatter_;
   Throttled throttled_;
