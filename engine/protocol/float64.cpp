@@ -72,6 +72,19 @@ Float64 float64_of(std::int64_t number) {
   return static_cast<Float64>((exponent << kFractionBits) | (significand - kLeadingBit));
 }
 
+Float64 float64_of(std::int64_t whole, std::int64_t thousandths) {
+  ENSURE(whole >= 0 && thousandths >= 0 && thousandths < 1000);
+  if (thousandths == 0 || whole >> kFractionBits != 0) return float64_of(whole);
+  // Long division to one bit more than a float64 holds, then the exponent is lowered.
+  std::int64_t bits = whole, shift = 0;
+  for (std::int64_t rest = thousandths; bits >> (kFractionBits + 1) == 0; rest = 2 * rest % 1000) {
+    bits = 2 * bits + 2 * rest / 1000;
+    ++shift;
+  }
+  const auto rounded = static_cast<std::int64_t>(float64_of(bits / 2 + bits % 2));
+  return Float64(rounded - (shift - 1) * (std::int64_t{1} << kFractionBits));
+}
+
 std::string json_of(Float64 value) {
   const std::optional<std::int64_t> number = thousandths(value);
   if (!number || *number == kThousandthsMax || *number == -kThousandthsMax) {

@@ -20,6 +20,8 @@ enum class Float64 : std::int64_t {};
 [[nodiscard]] bool is_whole(Float64 value);
 // Exact up to 2^53; of a larger number the lowest bits are lost. REQUIRES: number >= 0.
 [[nodiscard]] Float64 float64_of(std::int64_t number);
+// The nearest value to whole + thousandths / 1000. REQUIRES: whole >= 0, 0 <= thousandths < 1000.
+[[nodiscard]] Float64 float64_of(std::int64_t whole, std::int64_t thousandths);
 // As a value of JSON, to three decimal places: 1024.0, 12.5. What thousandths() cannot tell is a
 // string with the bits in hexadecimal.
 [[nodiscard]] std::string json_of(Float64 value);

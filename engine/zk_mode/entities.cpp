@@ -71,16 +71,8 @@ std::optional<protocol::Float64> quota_value(std::string_view text) {
   if (!whole || *whole < 0) return std::nullopt;
   std::string fraction(e == text.size() && point < e ? text.substr(point + 1) : "");
   fraction.resize(3, '0');
-  std::int64_t rest = parse_decimal(fraction).value_or(0);
-  if (rest <= 0) return protocol::float64_of(*whole);
-  // Long division to one bit more than a float64 holds, then the exponent is lowered.
-  constexpr std::int64_t kFractionBits = 52;
-  std::int64_t bits = *whole, shift = 0;
-  for (; bits >> (kFractionBits + 1) == 0; ++shift, rest = 2 * rest % 1000) {
-    bits = 2 * bits + 2 * rest / 1000;
-  }
-  const auto rounded = static_cast<std::int64_t>(protocol::float64_of(bits / 2 + bits % 2));
-  return protocol::Float64(rounded - (shift - 1) * (std::int64_t{1} << kFractionBits));
+  return protocol::float64_of(*whole,
+                              std::max<std::int64_t>(0, parse_decimal(fraction).value_or(0)));
 }
 
 void add_quota_records(StepContext& ctx, const metadata::Image& image, const QuotaEntity& who,

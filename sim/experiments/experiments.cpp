@@ -351,10 +351,12 @@ std::optional<Experiment> raise_limit(scenario::Model& model, std::string_view n
     *limit = scenario::Number::constant(kFactor * limit->greatest());
   }
   if (values.empty()) return std::nullopt;
+  const auto unit =
+      name == "request_percentage" ? scenario::Unit::kDecimal : scenario::Unit::kCount;
   Experiment out;
   out.setting = name;
-  out.from = values.size() == 1 ? std::to_string(*values.begin()) : "several";
-  out.to = values.size() == 1 ? std::to_string(kFactor * *values.begin()) : "ten times each";
+  out.from = values.size() == 1 ? unit_text(unit, *values.begin()) : "several";
+  out.to = values.size() == 1 ? unit_text(unit, kFactor * *values.begin()) : "ten times each";
   return out;
 }
 

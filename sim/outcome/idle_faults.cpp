@@ -41,7 +41,8 @@ bool throttled_nothing(const Run& run, const scenario::Action& action) {
   const auto* quota = action.as<scenario::faults::SetQuota>();
   return quota != nullptr && run.hindrances().throttled() == 0 &&
          run.hindrances().throttled_silently() == 0 &&
-         std::ranges::any_of(quota->quotas(), [](const auto& one) { return one.second > 0; });
+         std::ranges::any_of(quota->quotas(),
+                             [](const auto& one) { return protocol::is_positive(one.second); });
 }
 
 }  // namespace

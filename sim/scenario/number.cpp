@@ -51,6 +51,7 @@ std::span<const Suffix> suffixes(Unit unit) {
     case Unit::kDrift:
       return kDrifts;
     case Unit::kCount:
+    case Unit::kDecimal:
       break;
   }
   return {};
@@ -66,6 +67,14 @@ std::int64_t draw_log_uniform(Random& random, std::int64_t least, std::int64_t g
     const std::uint64_t value = base + random.below(octaves == 1 ? high - low + 1 : base);
     if (value <= high && random.below(value) < base) return static_cast<std::int64_t>(value);
   }
+}
+
+// value / per, without zeros at the end. REQUIRES: `per` is a power of ten.
+std::string decimal_text(std::int64_t value, std::int64_t per) {
+  std::string places = std::to_string(per + std::abs(value % per)).substr(1);
+  places.erase(places.find_last_not_of('0') + 1);
+  return fmt::format("{}{}{}{}", value < 0 ? "-" : "", std::abs(value / per),
+                     places.empty() ? "" : ".", places);
 }
 
 }  // namespace
@@ -121,12 +130,8 @@ workload::Delay to_delay(const Number& number) {
 
 std::string unit_text(Unit unit, std::int64_t value) {
   if (unit == Unit::kCount) return std::to_string(value);
-  if (unit == Unit::kShare) {
-    const std::int64_t whole = value / 10'000;
-    std::string rest = fmt::format("{:04}", (value < 0 ? -value : value) % 10'000);
-    while (!rest.empty() && rest.back() == '0') rest.pop_back();
-    return std::to_string(whole) + (rest.empty() ? "" : "." + rest) + "%";
-  }
+  if (unit == Unit::kDecimal) return decimal_text(value, 1000);
+  if (unit == Unit::kShare) return decimal_text(value, 10'000) + "%";
   const auto list = suffixes(unit);
   if (value == 0) {
     const std::string_view base = unit == Unit::kDuration ? "s" : list.back().text;
@@ -160,6 +165,8 @@ std::string_view unit_example(Unit unit) {
       return "a share such as \"5%\"";
     case Unit::kDrift:
       return "a drift such as \"200ppm\"";
+    case Unit::kDecimal:
+      return "a number such as 3 or 0.5";
   }
   return {};
 }

@@ -21,6 +21,7 @@ enum class Unit : std::uint8_t {
   kByteRate,  // "10MiB/s", in bytes per second
   kShare,     // "2.5%", in parts per million
   kDrift,     // "200ppm", in parts per million
+  kDecimal,   // 0.5, in thousandths
 };
 
 struct Number {

@@ -177,7 +177,8 @@ class AmountReader {
   std::optional<std::int64_t> scale(Fraction value, Fraction factor) {
     const bool smallest = factor.over == factor.under;
     // Nobody counts bytes or records in thousandths.
-    const bool counted = unit_ == Unit::kRate || (smallest && unit_ != Unit::kDuration);
+    const bool counted =
+        unit_ == Unit::kRate || unit_ == Unit::kDecimal || (smallest && unit_ != Unit::kDuration);
     const std::size_t mark = digits_.size() - 4;
     const bool comma = digits_.size() <= 7 && is_grouped(digits_, ',');
     const bool dot = digits_.size() <= 7 && is_grouped(digits_, '.');
@@ -252,6 +253,7 @@ class AmountReader {
     const std::optional<Fraction> value = number();
     if (!value) return std::nullopt;
     if (rest_.empty()) {
+      if (unit_ == Unit::kDecimal) return scale(*value, {1000});
       return unit_ == Unit::kCount || unit_ == Unit::kBytes ? scale(*value, {}) : bare(*value);
     }
     const std::optional<Fraction> factor = factor_of(rest_);
@@ -267,6 +269,8 @@ class AmountReader {
     switch (unit_) {
       case Unit::kCount:
         return whole_factor(multiple(word));
+      case Unit::kDecimal:
+        return whole_factor(multiple(word).transform([](std::int64_t one) { return 1000 * one; }));
       case Unit::kBytes:
         return size(word);
       case Unit::kRate:
@@ -374,6 +378,7 @@ std::string pattern_of(Unit unit) {
       fmt::format("\\s*((/|{})\\s*({})?{}|{})", any_case("per "), number, time, any_case("ps|hz"));
   switch (unit) {
     case Unit::kCount:
+    case Unit::kDecimal:
       return number + "[kKM]?";
     case Unit::kDuration:
       return fmt::format("(PT)?({}{}\\s*)+", number, time);

@@ -56,14 +56,15 @@ Value& part(Value& object, std::string_view key) {
   return object.put(key, key == "required" || key == "allOf" ? Value::list() : Value::object());
 }
 
-constexpr std::array<std::string_view, 7> kUnitNames = {"count",    "duration", "bytes", "rate",
-                                                        "byteRate", "share",    "drift"};
+constexpr std::array<std::string_view, 8> kUnitNames = {"count",    "duration", "bytes", "rate",
+                                                        "byteRate", "share",    "drift", "decimal"};
 std::string_view unit_name(Unit unit) { return kUnitNames[static_cast<std::size_t>(unit)]; }
 
 Value amount_schema(Unit unit) {
   // Counts and bytes need no unit, and neither does zero.
-  Value number = typed("integer");
-  if (unit != Unit::kCount && unit != Unit::kBytes) number.put("const", Value::of(std::int64_t{0}));
+  Value number = typed(unit == Unit::kDecimal ? "number" : "integer");
+  if (unit != Unit::kCount && unit != Unit::kBytes && unit != Unit::kDecimal)
+    number.put("const", Value::of(std::int64_t{0}));
   Value text = typed("string");
   text.put("pattern", Value::of(unit_pattern(unit)));
   Value out = either(std::move(number), std::move(text));

@@ -14,6 +14,7 @@ using json::Value;
 
 Value amount(Unit unit, std::int64_t value, Amounts amounts) {
   if (unit == Unit::kCount) return Value::of(value);
+  if (unit == Unit::kDecimal && value % 1000 == 0) return Value::of(value / 1000);
   return Value::of(amounts == Amounts::kExact ? unit_text(unit, value) : unit_words(unit, value));
 }
 

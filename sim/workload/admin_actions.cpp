@@ -129,8 +129,7 @@ MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& 
   return alter_configs(kBrokerResource, resource, {{name, value}});
 }
 
-MessageRef alter_client_quotas(const QuotaOwner& owner,
-                               const std::map<std::string, std::int64_t>& quotas) {
+MessageRef alter_client_quotas(const QuotaOwner& owner, const metadata::QuotaValues& quotas) {
   auto request = std::make_shared<protocol::AlterClientQuotasRequest>();
   auto& entry = request->entries.emplace_back();
   const auto add = [&entry](const char* type, const std::string& name) {
@@ -140,7 +139,7 @@ MessageRef alter_client_quotas(const QuotaOwner& owner,
   add("user", owner.user);
   add("client-id", owner.client_id);
   for (const auto& [key, value] : quotas) {
-    entry.ops.push_back({key, protocol::float64_of(value), value == 0});
+    entry.ops.push_back({key, value, !protocol::is_positive(value)});
   }
   return request;
 }

@@ -12,6 +12,7 @@
 #include "engine/base/input.hpp"
 #include "engine/base/message.hpp"
 #include "engine/base/time.hpp"
+#include "engine/metadata/quotas.hpp"
 
 namespace logarium::workload {
 
@@ -62,7 +63,7 @@ struct QuotaOwner {
 };
 // Quotas by Kafka's keys; 0 removes one.
 [[nodiscard]] MessageRef alter_client_quotas(const QuotaOwner& owner,
-                                             const std::map<std::string, std::int64_t>& quotas);
+                                             const metadata::QuotaValues& quotas);
 // Without an offset: up to the high watermark.
 [[nodiscard]] MessageRef delete_records(const TopicPartition& partition,
                                         std::optional<Offset> before);

@@ -179,7 +179,7 @@ void CreateTopic::validate(const Validation& check) const {
 
 void SetQuota::fields(Visitor& v) {
   constexpr NumberRule kBytes{Unit::kByteRate, 0, std::int64_t{1} << 40};
-  constexpr NumberRule kWhole{Unit::kCount, 0, 1'000'000};
+  constexpr NumberRule kDecimal{Unit::kDecimal, 0, 1'000'000'000};
   v.text({"client.id", "The client id; <default>: each client without its own quota."}, client_id,
          TextKind::kFree);
   v.text({"user", "A user, or <default>. Without authentication, every client is ANONYMOUS."}, user,
@@ -190,10 +190,10 @@ void SetQuota::fields(Visitor& v) {
            kBytes);
   v.number(
       {"request_percentage", "1 allows 100 requests per second and broker; 0 removes the quota."},
-      request_percentage, kWhole);
+      request_percentage, kDecimal);
   v.number({"controller_mutation_rate",
             "Partitions created or deleted per second; 0 removes the quota."},
-           controller_mutation_rate, kWhole);
+           controller_mutation_rate, kDecimal);
 }
 
 void SetQuota::validate(const Validation& check) const {
@@ -211,15 +211,15 @@ void SetQuota::validate(const Validation& check) const {
   }
 }
 
-std::map<std::string, std::int64_t> SetQuota::quotas() const {
-  std::map<std::string, std::int64_t> out;
-  const auto add = [&out](const char* key, const std::optional<Number>& value) {
-    if (value) out[key] = value->value();
+metadata::QuotaValues SetQuota::quotas() const {
+  metadata::QuotaValues out;
+  const auto add = [&out](const char* key, const std::optional<Number>& value, std::int64_t per) {
+    if (value) out[key] = protocol::float64_of(value->value() / per, value->value() % per);
   };
-  add("producer_byte_rate", producer_byte_rate);
-  add("consumer_byte_rate", consumer_byte_rate);
-  add("request_percentage", request_percentage);
-  add("controller_mutation_rate", controller_mutation_rate);
+  add("producer_byte_rate", producer_byte_rate, 1);
+  add("consumer_byte_rate", consumer_byte_rate, 1);
+  add("request_percentage", request_percentage, 1000);
+  add("controller_mutation_rate", controller_mutation_rate, 1000);
   return out;
 }
 
@@ -237,7 +237,7 @@ bool SetQuota::changes_nothing(const metadata::Image& image, const world::World&
   const metadata::QuotaValues now = found != nullptr ? **found : metadata::QuotaValues();
   return std::ranges::all_of(quotas(), [&now](const auto& quota) {
     const auto& [name, value] = quota;
-    return now.contains(name) ? now.at(name) == protocol::float64_of(value) : value == 0;
+    return now.contains(name) ? now.at(name) == value : !protocol::is_positive(value);
   });
 }
 

@@ -273,7 +273,7 @@ struct SetQuota final : Described<SetQuota, AdminFault> {
   [[nodiscard]] bool changes_nothing(const metadata::Image& image,
                                      const world::World& world) const override;
   // By Kafka's name of the quota; 0 removes it.
-  [[nodiscard]] std::map<std::string, std::int64_t> quotas() const;
+  [[nodiscard]] metadata::QuotaValues quotas() const;
 };
 
 struct ThrottleReplication final : Described<ThrottleReplication, TopicOperation> {
