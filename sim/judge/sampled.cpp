@@ -22,6 +22,9 @@ namespace logarium::run {
 namespace {
 
 constexpr Duration kLongRecord = milliseconds(500);
+constexpr std::string_view kOversizedPolls =
+    "the factor does not divide max.poll.records, so a member without a coordinator may fall "
+    "behind in the exact run alone";
 
 void multiply(std::int64_t factor, std::initializer_list<std::int64_t*> numbers) {
   for (std::int64_t* number : numbers) *number *= factor;
@@ -55,6 +58,12 @@ Duration longest_record(const scenario::Model& model) {
   for (const scenario::Client& one : model.clients)
     ns = std::max(ns, one.processing.per_record.greatest() * model.sample);
   return {ns};
+}
+
+// Simulated records that arrive together queue at a busy consumer, which the exact ones do not.
+Duration longest_queue(const scenario::Model& model) {
+  const double load = std::min(scenario::consumer_load(model), 0.75);
+  return {std::llround(static_cast<double>(longest_record(model).ns) * 6 * load / (1 - load))};
 }
 
 // For how long a producer waited for brokers that are gone.
@@ -269,6 +278,8 @@ std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
       unanswered = std::max(unanswered, Absence(wait).unanswered);
     ms += unanswered.whole_ms();
   }
+  if (faults == 0 && name.count->has(scenario::Count::kAfterReadWaits))
+    ms += longest_queue(model).whole_ms();
   // The exact run sends the records that piled up in an outage in more requests.
   if (count == "lag drain time") {
     ms += std::llround(static_cast<double>(longest_write_wait(outcome).whole_ms()) *
@@ -335,6 +346,11 @@ bool counts_requests_in_flight(const Outcome& outcome, const scenario::Model& mo
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
 }
 
+bool follows_isr(const scenario::Count& count) {
+  return count.name == "isr changes" || count.name == "leader changes" ||
+         count.name == "unclean elections";
+}
+
 bool follows_rebalances(const scenario::Count& count) {
   constexpr std::array<std::string_view, 7> kNames = {
       "rebalances",         "longest rebalance",
@@ -362,6 +378,9 @@ std::string_view missed_by_faults(const Outcome& outcome, const scenario::Model&
   if (count.has(scenario::Count::kAfterWriteWaits) &&
       std::ranges::any_of(model.faults, pauses_client))
     return "a client was paused, and seldom holds a record of the sample then";
+  if (count.has(scenario::Count::kAfterReadWaits) && outcome.counts.at("faults") > 0 &&
+      scenario::has_oversized_polls(model))
+    return kOversizedPolls;
   const Duration blocked = longest_wait(outcome.impact) + unanswered_commit(outcome, model);
   const auto polls_late = [blocked](const scenario::Client& one) {
     return one.commit != scenario::CommitKind::kAutomatic &&
@@ -395,6 +414,31 @@ std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& mo
   return had("throttled responses") ? "a client was throttled" : "";
 }
 
+// Why the exact run may have other ISRs and leaders; else empty.
+std::string_view replication_bottleneck(const Outcome& outcome, const scenario::Model& model) {
+  const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
+  if (had("disk slow")) return "a disk was slow";
+  if (had("disk full")) return "a disk was full";
+  if (had("loss")) return "messages were lost";
+  if (had("delay") || had("bandwidth")) return "a link was slow";
+  return scenario::tight_for_replication(model);
+}
+
+// Why the count of the exact run may differ, however far the sample's is from its limit.
+std::string unlike_exact_run(const Outcome& outcome, const scenario::Model& model,
+                             const scenario::Count& count, bool exceeded) {
+  using scenario::Count;
+  if (follows_isr(count)) {
+    const std::string_view why = replication_bottleneck(outcome, model);
+    return why.empty() ? ""
+                       : fmt::format("{}, and a sample has other batches than the exact run", why);
+  }
+  return exceeded && count.has(Count::kOfRecords | Count::kOfWaits | Count::kOfRequests) &&
+                 outcome.counts.at("failed authentications") > 0
+             ? "logins failed, and a sampled producer connects later than the exact one"
+             : "";
+}
+
 std::string_view tight_setting_of(const Outcome& outcome, const scenario::Model& model) {
   return scenario::may_fill_compressed_buffer(model, longest_write_wait(outcome))
              ? "compressed batches may have filled buffer.memory"
@@ -424,6 +468,8 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
                     "retransmission came right after the end of a network partition",
                     in_seconds(more, 1)));
   }
+  if (!outcome.impact.offset_commits.empty() && scenario::has_oversized_polls(model))
+    out.emplace_back(kOversizedPolls);
   std::string_view limit = bottleneck_of(outcome, model);
   if (limit.empty()) limit = tight_setting_of(outcome, model);
   if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
@@ -532,6 +578,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
                         in_seconds(unseen, 1));
     }
   }
+  if (why.empty() && bound == Bound::kAtMost)
+    why = unlike_exact_run(outcome, model, count, reached);
   if (why.empty() && !reached) why = missed_by_faults(outcome, model, count, limit);
   if (why.empty()) return std::nullopt;
   return Reason{fmt::format("not judged: \"at {} {}\"", bound == Bound::kAtLeast ? "least" : "most",

@@ -179,6 +179,16 @@ double records_per_second(const Model& model, const Client& reader) {
   return out;
 }
 
+// Per second, for one of the reader's instances.
+double records_of_each(const Model& model, const Client& reader) {
+  return records_per_second(model, reader) /
+         static_cast<double>(std::max<std::int64_t>(reader.count.least(), 1));
+}
+
+std::int64_t poll_size(const Client& reader) {
+  return values_of(reader.config, ConfigKind::kConsumer, "max.poll.records").at(0);
+}
+
 // A synchronous commit takes two round trips for each poll, and a sampled poll has more records if
 // the factor does not divide max.poll.records.
 bool bound_by_commits(const Model& model) {
@@ -187,8 +197,7 @@ bool bound_by_commits(const Model& model) {
     if (member.kind != ClientKind::kConsumer || member.commit == CommitKind::kAutomatic)
       return false;
     const double per_second = records_per_second(model, member);
-    const std::int64_t most =
-        values_of(member.config, ConfigKind::kConsumer, "max.poll.records").at(0);
+    const std::int64_t most = poll_size(member);
     return most % model.sample != 0 && per_second / static_cast<double>(most) * 4 * latency > 1e9;
   });
 }
@@ -254,19 +263,6 @@ bool waits_to_fill(const Client& client) {
     return above(ConfigKind::kProducer, "linger.ms", kFillMs);
   return above(ConfigKind::kConsumer, "fetch.min.bytes", 1) &&
          above(ConfigKind::kConsumer, "fetch.max.wait.ms", kFillMs);
-}
-
-// A backlog drains at the rate that is left, so small differences in it grow.
-bool keeps_consumers_busy(const Model& model) {
-  return std::ranges::any_of(model.clients, [&](const Client& reader) {
-    if (reader.kind != ClientKind::kConsumer) return false;
-    const auto most = static_cast<double>(
-        values_of(reader.config, ConfigKind::kConsumer, "max.poll.records").at(0));
-    const double each_ns = static_cast<double>(reader.processing.per_record.greatest()) +
-                           static_cast<double>(reader.processing.per_poll.greatest()) / most;
-    const auto sharing = static_cast<double>(std::max<std::int64_t>(reader.count.least(), 1));
-    return records_per_second(model, reader) * each_ns / sharing > 0.75e9;
-  });
 }
 
 // If each record were a write of its own.
@@ -358,6 +354,48 @@ double round_trip_load(const Model& model) {
   return requests * 4 * static_cast<double>(greatest_latency(model)) / 1e9;
 }
 
+double consumer_load(const Model& model) {
+  double load = 0;
+  for (const Client& reader : model.clients) {
+    if (reader.kind != ClientKind::kConsumer) continue;
+    const double each_ns = static_cast<double>(reader.processing.per_record.greatest()) +
+                           static_cast<double>(reader.processing.per_poll.greatest()) /
+                               static_cast<double>(poll_size(reader));
+    load = std::max(load, records_of_each(model, reader) * each_ns / 1e9);
+  }
+  return load;
+}
+
+bool has_oversized_polls(const Model& model) {
+  return std::ranges::any_of(model.clients, [&model](const Client& member) {
+    const auto protocol = member.config.find("group.protocol");
+    if (member.kind != ClientKind::kConsumer || member.group.empty() ||
+        (protocol != member.config.end() && protocol->second.text == "consumer"))
+      return false;
+    const double arrive =
+        records_of_each(model, member) * static_cast<double>(member.poll_timeout.greatest()) / 1e9;
+    // One member may get twice its share.
+    return poll_size(member) % model.sample != 0 &&
+           2 * arrive > static_cast<double>(poll_size(member));
+  });
+}
+
+std::string_view tight_for_replication(const Model& model) {
+  const double rate = bytes_per_second(model);
+  const double seconds = static_cast<double>(model.duration.greatest()) / 1e9;
+  if (static_cast<double>(model.disk.capacity.least()) < rate * seconds)
+    return "a disk may have filled";
+  if (std::ranges::any_of(model.faults,
+                          [rate](const Fault& one) { return may_throttle(one.action, rate); }))
+    return "a quota or replication throttle may have been reached";
+  const auto narrow = [rate](const auto& link) {
+    return link.bandwidth.least() > 0 && static_cast<double>(link.bandwidth.least()) < 2 * rate;
+  };
+  if (narrow(model.network) || std::ranges::any_of(model.network.links, narrow))
+    return "a link may have been saturated";
+  return keeps_disks_busy(model) ? "a disk may have been saturated" : "";
+}
+
 std::string_view tight_setting(const Model& model) {
   if (model.sample == 1) return {};
   const bool unanswered = std::ranges::any_of(model.clients, [](const Client& client) {
@@ -372,25 +410,15 @@ std::string_view tight_setting(const Model& model) {
   if (unanswered && !model.faults.empty())
     return "a fault may have filled the send buffer of a producer with acks=0";
   const double rate = bytes_per_second(model);
-  const double seconds = static_cast<double>(model.duration.greatest()) / 1e9;
-  if (static_cast<double>(model.disk.capacity.least()) < rate * seconds)
-    return "a disk may have filled";
-  if (reaches_retention_bytes(model, seconds))
+  if (reaches_retention_bytes(model, static_cast<double>(model.duration.greatest()) / 1e9))
     return "a log may have reached retention.bytes, or segment.bytes under a short retention.ms";
-  if (std::ranges::any_of(model.faults,
-                          [rate](const Fault& one) { return may_throttle(one.action, rate); }))
-    return "a quota or replication throttle may have been reached";
-  const auto narrow = [rate](const auto& link) {
-    return link.bandwidth.least() > 0 && static_cast<double>(link.bandwidth.least()) < 2 * rate;
-  };
-  if (narrow(model.network) || std::ranges::any_of(model.network.links, narrow))
-    return "a link may have been saturated";
+  if (const std::string_view why = tight_for_replication(model); !why.empty()) return why;
   if (std::ranges::any_of(model.faults, hits_a_share, &Fault::action))
     return "a fault hits a share of the operations";
   if (std::ranges::any_of(model.clients, waits_to_fill))
     return "a client may have waited for a full batch or fetch";
-  if (keeps_consumers_busy(model)) return "a consumer may have been saturated";
-  if (keeps_disks_busy(model)) return "a disk may have been saturated";
+  // A backlog drains at the rate that is left, so small differences in it grow.
+  if (consumer_load(model) > 0.75) return "a consumer may have been saturated";
   if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";
   if (bound_by_commits(model)) return "commits may have limited a consumer";
   if (bound_by_fetches(model)) return "the size of a fetch may have limited a consumer or follower";

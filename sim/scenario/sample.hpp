@@ -40,6 +40,13 @@ struct SampleLimit {
 // What the scenario sets so tightly that the result may depend on the number of batches, or on the
 // bytes of their headers; else empty.
 [[nodiscard]] std::string_view tight_setting(const Model& model);
+// The part of that which concerns followers and disks.
+[[nodiscard]] std::string_view tight_for_replication(const Model& model);
+// The share of its time that the busiest consumer needs for processing.
+[[nodiscard]] double consumer_load(const Model& model);
+// A classic member without a coordinator polls once per poll timeout. Whether that may limit one
+// whose sampled polls stand for more than max.poll.records.
+[[nodiscard]] bool has_oversized_polls(const Model& model);
 // What the reader must know if `why` is a tight setting, or a bottleneck that the run had.
 [[nodiscard]] std::string batches_notice(std::string_view why);
 // The time for one record as the time for all that it stands for.

@@ -72,6 +72,39 @@ class Doubts(unittest.TestCase):
         case['faults'] = [{'at': '45s', 'for': '9s', 'cut': {'from': 'clients', 'to': 'brokers'}}]
         self.assertEqual(run('--sample', '100', expect=limit, **case)['verdict'], 'pass')
 
+    def test_polls_that_stand_for_more_than_max_poll_records(self):
+        case = {'cluster': {'config': {'offsets.topic.num.partitions': 1}}, 'duration': '60s',
+                'topics': [{'name': '__consumer_offsets', 'assignment': [[3, 1, 2]]},
+                           {'name': 't', 'assignment': [[1, 2]]}],
+                'clients': [load(9000, start='6s'), member()],
+                'faults': [{'at': '10s', 'crash': 'broker(3)', 'for': '20s'}],
+                'expect': {'at most': {'longest unread': '2s'}}}
+        self.doubted(1000, False, **case)
+        self.assertNotIn('does not divide', str(run('--sample', '100', **case)))
+
+    def test_isr_and_leader_changes_under_a_bottleneck(self):
+        narrow = {'from': 'broker(1)', 'to': 'broker(3)', 'limit': '80KB/s'}
+        self.doubted(100, False, cluster={'config': {'replica.lag.time.max.ms': 10_000}},
+                     topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], duration='60s',
+                     clients=[load(1000, '50B', config={'acks': 1, 'linger.ms': 0})],
+                     faults=[{'at': '2s', 'bandwidth': narrow}],
+                     expect={'at most': {'isr changes': 0}})
+        self.doubted(100, True, disk={'capacity': '27MB'}, clients=[load(5000)], duration='60s',
+                     expect={'at most': {'leader changes': 0}})
+
+    def test_heavy_records_that_queue_at_a_busy_member(self):
+        self.doubted(500, True, topics=[{'name': 't', 'partitions': 6}], duration='60s',
+                     clients=[load(4000, keys=KEYS, start='8s'),
+                              member(count=6, processing={'per record': '1ms'})],
+                     expect={'at most': {'longest unread': '300ms'}})
+
+    def test_producers_that_connect_after_their_credentials_are_revoked(self):
+        self.doubted(100, True, cluster={'security': {'protocol': 'sasl-ssl'}}, duration='60s',
+                     topics=[{'name': 't', 'partitions': 3}],
+                     clients=[load(200, name='shop', count=20, keys=KEYS)],
+                     faults=[{'at': '5s', 'for': '20s', 'revoke credentials': 'shop'}],
+                     expect={'at most': {'failed authentications': 0}})
+
     def test_a_power_loss_after_a_crash(self):
         case = {'topics': [{'name': 't', 'assignment': [[1]]}], 'clients': [load(1)],
                 'faults': [{'at': '10s', 'for': '20s', 'crash': 'broker(1)'},
