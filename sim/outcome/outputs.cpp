@@ -22,13 +22,14 @@ namespace {
 constexpr std::size_t kKeysShown = 3, kKeyBytesShown = 60;
 
 using RecordCounts = std::map<workload::Uid, std::int64_t>;  // real clients' records have uid 0
+using ByKey = std::map<std::string, RecordCounts, std::less<>>;
 
 struct KeyCounts {
-  std::map<std::string, RecordCounts, std::less<>> keys;
-  std::map<std::string, RecordCounts, std::less<>> aborted, open;  // by their transactions
+  ByKey keys;
+  ByKey aborted, open;                          // by their transactions
   std::map<std::string, std::int64_t> retries;  // copies that a real client's retry has stored
   std::set<std::string> erased;  // they end with a tombstone that a reader may have missed
-  std::int64_t keyless = 0;
+  std::map<std::uint16_t, std::int64_t> keyless;  // by the number of their application
   std::string undecided;
   std::string deleted;    // a topic that was deleted with records
   std::string compacted;  // one from which compaction may have removed records
@@ -87,7 +88,7 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
           out.erased.erase(key);
         }
       } else if (committed) {
-        ++out.keyless;
+        ++out.keyless[workload::application_of(workload::uid_of(record).value_or(0))];
       }
     }
   }
@@ -110,6 +111,11 @@ KeyCounts keys_in(const Run& run, const Evidence& evidence,
   return out;
 }
 
+const RecordCounts& with_key(const ByKey& all, const std::string& key) {
+  static const RecordCounts none;
+  return all.contains(key) ? all.at(key) : none;
+}
+
 std::int64_t total_of(const RecordCounts& records) {
   std::int64_t sum = 0;
   for (const auto& [uid, times] : records) sum += times;
@@ -121,6 +127,7 @@ using Copiers = std::map<std::uint16_t, const workload::CopyHistory*>;
 
 Copiers copiers_of(const Run& run) {
   Copiers out;
+  bool has_copier = false;
   for (const NodeIndex node : run.driver().roster().clients) {
     const workload::Application* application = run.world().application(node);
     if (application == nullptr ||
@@ -128,14 +135,24 @@ Copiers copiers_of(const Run& run) {
          dynamic_cast<const workload::ProducerApplication*>(application) == nullptr &&
          dynamic_cast<const workload::TransactionalProducer*>(application) == nullptr))
       continue;
+    has_copier = has_copier || application->copy_history() != nullptr;
     const workload::History& own = *application->history();
     if (own.begun() == 0) continue;
     const workload::Uid any = own.sends().empty() ? own.open().front().uid : own.sends().back().uid;
     out[workload::application_of(any)] = application->copy_history();
   }
   // Without a copier, producers may stand for both ends of a pipeline.
-  if (std::ranges::all_of(out, [](const auto& one) { return one.second == nullptr; })) out.clear();
+  if (!has_copier) out.clear();
   return out;
+}
+
+// Without the records of producers beside a copier.
+std::int64_t keyless_in(const KeyCounts& records, const Copiers& copiers = {}) {
+  std::int64_t sum = 0;
+  for (const auto& [application, count] : records.keyless) {
+    if (!copiers.contains(application) || copiers.at(application) != nullptr) sum += count;
+  }
+  return sum;
 }
 
 struct KeyBalance {
@@ -144,15 +161,30 @@ struct KeyBalance {
   std::int64_t of_aborted = 0, unmatched = 0;
 };
 
-// The producer's record from which simulated copiers have made this one.
+// The record from which a simulated copier has made this one, if any.
+std::optional<workload::Uid> input_of(workload::Uid uid, const Copiers& copiers) {
+  const auto copier = copiers.find(workload::application_of(uid));
+  if (copier == copiers.end() || copier->second == nullptr ||
+      workload::counter_of(uid) >= copier->second->inputs.size())
+    return std::nullopt;
+  return copier->second->input_of(uid);
+}
+
+// The producer's record at the start of the chain of copies.
 workload::Uid origin_of(workload::Uid uid, const Copiers& copiers) {
-  for (;;) {
-    const auto copier = copiers.find(workload::application_of(uid));
-    if (copier == copiers.end() || copier->second == nullptr ||
-        workload::counter_of(uid) >= copier->second->inputs.size())
-      return uid;
-    uid = copier->second->input_of(uid);
-  }
+  while (const auto input = input_of(uid, copiers)) uid = *input;
+  return uid;
+}
+
+bool is_copy_of(workload::Uid uid, const RecordCounts& records, const Copiers& copiers) {
+  const auto input = input_of(uid, copiers);
+  return input && (records.contains(*input) || is_copy_of(*input, records, copiers));
+}
+
+// Whether the output may be of one of these records with its key.
+bool may_be_of(workload::Uid uid, const RecordCounts& records, const Copiers& copiers) {
+  if (!copiers.contains(workload::application_of(uid))) return !records.empty();
+  return is_copy_of(uid, records, copiers);
 }
 
 // An output whose origin is not known stands for any input. One whose input was lost repeats none.
@@ -166,7 +198,10 @@ KeyBalance balance_of(const RecordCounts& records, const RecordCounts& aborted,
   KeyBalance out;
   std::int64_t untraced = 0;
   for (const auto& [uid, times] : outputs) {
-    if (const workload::Uid origin = origin_of(uid, copiers); origin != uid) {
+    // A copier's aborted output has the same origin as its committed retry.
+    if (is_copy_of(uid, aborted, copiers) && !is_copy_of(uid, records, copiers)) {
+      out.of_aborted += times;
+    } else if (const workload::Uid origin = origin_of(uid, copiers); origin != uid) {
       const auto [input, absent] = inputs.try_emplace(origin, 1);
       if (absent) ++(of_aborted.contains(origin) ? out.of_aborted : out.unmatched);
       input->second -= times;
@@ -218,12 +253,12 @@ std::string doubt_about(const PipelineResult& result, const KeyCounts& inputs,
     return fmt::format("compaction of {} may have removed the {} inputs without an output",
                        inputs.compacted, superseded);
   }
-  if (inputs.keyless > 0) return fmt::format("{} inputs have no key", inputs.keyless);
+  if (!inputs.keyless.empty()) return fmt::format("{} inputs have no key", keyless_in(inputs));
   if (result.inputs == 0) return "there are no inputs";
   // Each may be the output of one input.
   if (result.missing > 0 && !result.repeats_too_often() &&
-      outputs.keyless >= (times == Times::kAtMostOnce ? 1 : result.missing))
-    return fmt::format("{} outputs have no key", outputs.keyless);
+      result.keyless >= (times == Times::kAtMostOnce ? 1 : result.missing))
+    return fmt::format("{} outputs have no key", result.keyless);
   if (times == Times::kAtMostOnce && result.missing == result.inputs && result.unmatched > 0)
     return "no output has the key of an input";
   if (of_open == 0 || times == Times::kAtLeastOnce || !result.problem().empty()) return {};
@@ -282,14 +317,13 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   std::int64_t erased = 0;      // missing, of other keys that compaction may have removed
   std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
-  const RecordCounts none;
   for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const bool has_output = found != outputs.keys.end();
-    const RecordCounts& aborted = inputs.aborted.contains(key) ? inputs.aborted.at(key) : none;
+    const RecordCounts& aborted = with_key(inputs.aborted, key);
     KeyBalance balance = has_output ? balance_of(records, aborted, found->second, copiers)
                                     : KeyBalance{total_of(records)};
-    std::int64_t open = inputs.open.contains(key) ? total_of(inputs.open.at(key)) : 0;
+    std::int64_t open = total_of(with_key(inputs.open, key));
     for (std::int64_t* excess : {&balance.unmatched, &balance.repeated}) {
       const std::int64_t some = std::min(open, *excess);
       open -= some, *excess -= some, of_open += some;
@@ -313,13 +347,16 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   }
   for (const auto& [key, records] : outputs.keys) {
     if (inputs.keys.contains(key)) continue;
-    const bool aborted = inputs.aborted.contains(key);
-    (aborted                     ? out.of_aborted
-     : inputs.open.contains(key) ? of_open
-                                 : out.unmatched) += total_of(records);
-    if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
+    const std::int64_t before = out.of_aborted;
+    for (const auto& [uid, times] : records) {
+      (may_be_of(uid, with_key(inputs.aborted, key), copiers) ? out.of_aborted
+       : may_be_of(uid, with_key(inputs.open, key), copiers)  ? of_open
+                                                              : out.unmatched) += times;
+    }
+    if (out.of_aborted > before && out.aborted_keys.size() < kKeysShown)
+      out.aborted_keys.push_back(key);
   }
-  out.keyless = outputs.keyless;
+  out.keyless = keyless_in(outputs, copiers);
   if (evidence.real_clients) out.sharing = superseded;
   out.undecided =
       doubt_about(out, inputs, outputs, evidence.lab, superseded + erased, retries, of_open);

@@ -394,7 +394,8 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   std::string lag = groups_missing(world, driver, state, excused);
   lags_ = !lag.empty();
   if (lags_) lagging_until_ = world.now();
-  if (driver.plan().heal == scenario::HealKind::kQuorum && !is_limited(driver, "lag drain time"))
+  if (driver.plan().heal == scenario::HealKind::kQuorum && !is_limited(driver, "lag drain time") &&
+      driver.plan().model.expect.outputs.empty())
     lag.clear();
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);

@@ -20,6 +20,10 @@ def reader(**more):
     return member(**{'topics': 'out', 'config': COMMITTED, **more})
 
 
+def keyed(topic, last, **more):
+    return producer(topic, keys={'uniform': [0, last]}, **more)
+
+
 class Outputs(Case):
     def test_the_next_copier_reads_them(self):
         first = copier(guarantee='at most once', processing={'per poll': '500ms'},
@@ -60,6 +64,54 @@ class Outputs(Case):
                 self.assertEqual(result['verdict'], 'inconclusive')
                 counts = result['counts']
                 self.assertEqual((counts['inputs lost'], counts['inputs pending']), (0, 0))
+
+
+class Keys(Case):
+    def judged(self, *clients, times='exactly once', source='in', **more):
+        expected = {'from': source, 'to': 'out', 'times': times}
+        result = run(topics=[*TOPICS, {'name': 'other'}], clients=clients,
+                     expect={'outputs': [expected]}, **{'duration': '30s', **more})
+        return result['outputs'][0], result
+
+    def test_a_producer_does_not_stand_in_for_an_idle_copier(self):
+        late = copier(guarantee='at least once',
+                      **{'consumer config': {'auto.offset.reset': 'latest'}})
+        found, result = self.judged(keyed('in', 9, records=200), keyed('out', 9, name='manual'),
+                                    late, times='at least once')
+        self.assertEqual((found['missing'], result['as_expected']), (200, False))
+
+    def test_a_heal_of_the_quorum_waits_for_the_copier(self):
+        found, result = self.judged(
+            keyed('in', 99), copier(guarantee='at least once'), times='at least once',
+            faults=[fault(10, 'crash', 'client(copier-1)', 5)], duration='140s',
+            phases=[{'chaos': '20s'}, {'heal': 'quorum'}, {'quiesce': {'within': '120s'}}])
+        self.assertEqual((found['missing'], result['as_expected']), (0, True))
+
+    def test_another_copiers_outputs_are_not_those_of_aborted_inputs(self):
+        shop = keyed('in', 999, aborts='10%', **{'transaction duration': '100ms'})
+        second = copier(name='b', group='b', **{'from': 'other'})
+        for level in 'read_committed', 'read_uncommitted':
+            first = copier(**{'consumer config': {'isolation.level': level}})
+            found, result = self.judged(shop, keyed('other', 999, name='desk'), first, second)
+            aborted = result['counts']['aborted records'] * (level == 'read_uncommitted')
+            self.assertEqual((found['of_aborted'], found['repeated']), (aborted, 0))
+
+    def test_the_copy_of_an_aborted_output_is_no_repetition(self):
+        second = copier(name='b', group='b', guarantee='at least once', **{
+            'from': 'other', 'consumer config': {'isolation.level': 'read_uncommitted'}})
+        found, result = self.judged(keyed('in', 99), copier(to='other', aborts='10%'), second,
+                                    source='other')
+        self.assertGreater(found['of_aborted'], 0)
+        self.assertEqual((found['of_aborted'], found['repeated']),
+                         (result['counts']['aborted records'], 0))
+
+    def test_a_producers_records_without_a_key_excuse_no_missing_output(self):
+        hasty = copier(guarantee='at most once', processing={'per poll': '300ms'}, **{
+            'consumer config': {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000}})
+        found, result = self.judged(keyed('in', 99), producer('out', name='beat', rate='5/s'),
+                                    hasty, faults=[fault(8, 'crash', 'client(copier-1)', 1)])
+        self.assertGreater(found['missing'], 0)
+        self.assertFalse(found['undecided'] or result['as_expected'])
 
 
 if __name__ == '__main__':
