@@ -61,6 +61,12 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
   const auto known = std::ranges::find_if(
       all, [&](const Consumer& one) { return one.brokers.contains(line) && of_reader(one); });
   Consumer* own = known != all.end() ? &*known : predecessor(source, to);
+  const std::uint32_t generation = run_.history().readers()[source.reader].rebalances;
+  const auto is_namesake = [&](const Consumer& one) {
+    return of_reader(one) && one.source.client == source.client && one.generation == generation;
+  };
+  if (own == nullptr && resumed.empty() && std::ranges::any_of(all, is_namesake))
+    partition.strangers.emplace(source.client, source.reader, generation);
   if (own == nullptr || !resumed.empty()) {
     if (own == nullptr) {
       own = &all.emplace_back();
@@ -71,7 +77,7 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
       }
     }
     own->began = run_.world().now();
-    own->generation = run_.history().readers()[source.reader].rebalances;
+    own->generation = generation;
     own->resumed = resumed;
   }
   own->source = source;
@@ -81,6 +87,13 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
   own->finished = false;
   own->asked = to;
   own->fetched.emplace_back(to, to);
+}
+
+bool Namesakes::has_stranger(NodeIndex client, history::ReaderId reader, PartitionRef ref) const {
+  const auto partition = partitions_.find(ref);
+  return partition != partitions_.end() &&
+         partition->second.strangers.contains(
+             {client, reader, run_.history().readers()[reader].rebalances});
 }
 
 void Namesakes::got(Ledger::Line line, history::ReaderId reader, PartitionRef ref, Offset from,

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,10 @@ class Namesakes {
   // The coordinator has accepted an offset, which may be a tool's.
   void committed(const std::string& group, PartitionRef ref, Offset offset);
 
+  // Whether, since the reader's last rebalance, a consumer has appeared beside another one with its
+  // client.id, and neither continued one nor started at the group's offset.
+  [[nodiscard]] bool has_stranger(NodeIndex client, history::ReaderId reader,
+                                  PartitionRef ref) const;
   [[nodiscard]] std::vector<run::Evidence::HiddenMisses> hidden_misses() const;
   // A consumer without commits that changes its connection and seeks forward looks like a new one.
   void add_possible_seeks(run::Evidence& evidence) const;
@@ -61,6 +66,7 @@ class Namesakes {
     std::vector<Consumer> consumers;
     std::map<history::ReaderId, Offset> starts;  // that readers had before their first fetch
     std::map<std::string, Span> commits;         // each group's lowest and highest
+    std::set<std::tuple<NodeIndex, history::ReaderId, std::uint32_t>> strangers;  // by generation
   };
 
   [[nodiscard]] Consumer* predecessor(const Source& source, Offset to);

@@ -2,16 +2,10 @@
 
 #include <algorithm>
 
-#include "engine/protocol/consumer_protocol.hpp"
-#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
-#include "engine/protocol/messages/heartbeat.hpp"
-#include "engine/protocol/messages/join_group.hpp"
-#include "engine/protocol/messages/leave_group.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
-#include "engine/protocol/messages/sync_group.hpp"
 #include "engine/protocol/touched.hpp"
 #include "sim/observers/skip_reason.hpp"
 
@@ -83,12 +77,7 @@ void WireReads::closed(Ledger::Line line, const Client& client,
     const bool refused =
         fetching.error != protocol::ErrorCode::kNone && !history().partitions().at(ref).deleted;
     if (history().readers()[reader].joins || refused) continue;
-    const auto goes_on = [&](const auto& other) {
-      return other.second.contains(ref) &&
-             fetches(other.first, ref) == protocol::ErrorCode::kNone &&
-             other.second.at(ref).readers.front() == reader;
-    };
-    if (gives_up(ref) && std::ranges::none_of(fetches_, goes_on))
+    if (gives_up(ref) && !others_fetch(line, reader, ref))
       history().unassigned(reader, ref, run_.world().now());
   }
   for (auto& [group, own] : memberships_[client.node]) {
@@ -97,6 +86,14 @@ void WireReads::closed(Ledger::Line line, const Client& client,
     own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
     if (!own.active) doubts_.closed(client.node, reader_of_group(group));
   }
+}
+
+bool WireReads::others_fetch(Ledger::Line line, history::ReaderId reader, PartitionRef ref) const {
+  return std::ranges::any_of(fetches_, [&](const auto& other) {
+    return other.first != line && other.second.contains(ref) &&
+           fetches(other.first, ref) == protocol::ErrorCode::kNone &&
+           other.second.at(ref).readers.front() == reader;
+  });
 }
 
 bool WireReads::joining(NodeIndex client, const std::string& group) const {
@@ -120,162 +117,6 @@ void WireReads::left(const Client& client) {
   for (const auto& [ref, partition] : history().partitions()) {
     if (partition.readings.contains(alone->second))
       history().unassigned(alone->second, ref, run_.world().now());
-  }
-}
-
-// ---- groups -------------------------------------------------------------------------------------
-
-// Real members may join a group of simulated ones.
-history::ReaderId WireReads::reader_of_group(const std::string& group) {
-  if (const auto found = groups_.find(group); found != groups_.end()) return found->second;
-  const std::vector<history::Reader>& all = history().readers();
-  const auto simulated = std::find_if(all.begin(), all.end(), [&group](const history::Reader& one) {
-    return one.joins && one.group == group;
-  });
-  return groups_[group] = simulated != all.end()
-                              ? static_cast<history::ReaderId>(simulated - all.begin())
-                              : history().add_reader({group, group, true});
-}
-
-bool WireReads::has_real_member(const std::string& group) {
-  const history::ReaderId reader = reader_of_group(group);
-  return std::ranges::any_of(history().readers()[reader].clients, [&](history::ClientId client) {
-    const auto& groups = memberships_[NodeIndex(client)];
-    return groups.contains(group) && groups.at(group).active;
-  });
-}
-
-WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
-  const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
-  if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
-  const history::ReaderId reader = reader_of_group(group);
-  if (!membership->second.active && !has_real_member(group))
-    doubts_.first_member(client.node, reader);
-  if (!std::exchange(membership->second.active, true))
-    membership->second.since = run_.world().now();
-  membership->second.disconnected = false;
-  doubts_.has_member(reader);
-  return membership->second;
-}
-
-void WireReads::subscribe(const std::string& group) {
-  if (run_.driver().roster().members.contains(group)) return;
-  const history::ReaderId reader = reader_of_group(group);
-  Subscribers all;
-  for (const history::ClientId member : history().readers()[reader].clients) {
-    const Membership& own = memberships_.at(NodeIndex(member)).at(group);
-    if (own.active) own.members.add_to(all, NodeIndex(member));
-  }
-  Subscription topics;
-  for (const auto& [who, members] : all) topics.insert(who.first.begin(), who.first.end());
-  doubts_.unread().subscribed(reader, all);
-  history().subscribed(reader, topics, run_.world().now());
-  for (const PartitionRef ref : std::exchange(taken_over_[reader], {})) {
-    if (topics.contains(history().partitions().at(ref).topic))
-      history().assigned(reader, ref, run_.world().now());
-  }
-  doubts_.subscribed(reader, topics);
-}
-
-// A search lasts while a client repeats FindCoordinator, until it is given a broker that runs.
-void WireReads::hear_search(const Client& client, const Message& request) {
-  if (!is<protocol::FindCoordinatorRequest>(request)) return;
-  const Instant now = run_.world().now();
-  const auto& own = memberships_[client.node];
-  for (const std::string& group : protocol::touched_by(request).groups) {
-    sought_groups_[client.node].try_emplace(group, now);
-    if (const auto member = own.find(group); member != own.end() && member->second.active) continue;
-    const Duration time =
-        now - searching_since_.try_emplace({client.node, group}, now).first->second;
-    if (time > history::kStall) longest_searches_[group] = std::max(longest_searches_[group], time);
-  }
-}
-
-// Another member with the same client.id may have left or died.
-void WireReads::hear_heartbeat(Ledger::Line line, const Client& client, const std::string& group,
-                               const std::string& member) {
-  const auto& own = memberships_[client.node];
-  const bool active = own.contains(group) && own.at(group).active;
-  const Members::Heard heard = join(client, group).members.heard(line, member);
-  if (!heard.topics.empty() && (!active || heard.changed)) subscribe(group);
-}
-
-void WireReads::hear_membership(Ledger::Line line, const Client& client, const Message& request) {
-  const auto leave = [&](const std::string& group, const std::string& member) {
-    auto& own = memberships_[client.node];
-    if (!own.contains(group)) return;
-    own[group].members.left(line, member);
-    own[group].active = own[group].disconnected = false;
-    doubts_.leaves(line, client.node, reader_of_group(group));
-  };
-  const auto polls_within = [&](const auto& asked) {
-    if (asked.rebalance_timeout_ms <= 0) return;
-    doubts_.joins(line, client.node, reader_of_group(asked.group_id),
-                  milliseconds(asked.rebalance_timeout_ms));
-  };
-  if (is<protocol::JoinGroupRequest>(request)) {
-    const auto& asked = as<protocol::JoinGroupRequest>(request);
-    Membership& own = join(client, asked.group_id);
-    polls_within(asked);
-    own.join_line = line;
-    own.joins_until = kNever;
-    if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
-    if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
-      Subscription& topics = own.members.heard(line, asked.member_id).topics;
-      topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
-      // A client resolves a pattern itself, and librdkafka names only topics that exist.
-      for (const std::string& topic : topics)
-        history().discovered(reader_of_group(asked.group_id), topic, own.since);
-    }
-    subscribe(asked.group_id);
-  } else if (is<protocol::ConsumerGroupHeartbeatRequest>(request)) {
-    const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
-    if (asked.member_epoch < 0) return leave(asked.group_id, asked.member_id);
-    hear_heartbeat(line, client, asked.group_id, asked.member_id);
-    Membership& own = memberships_[client.node].at(asked.group_id);
-    polls_within(asked);
-    own.join_line = line;
-    own.joins_until = asked.member_epoch == 0 ? kNever : Instant{0};
-    if (!asked.subscribed_topic_names && !asked.subscribed_topic_regex) return;
-    own.members.subscribes(line, asked.member_id, asked.subscribed_topic_names,
-                           asked.subscribed_topic_regex);
-    subscribe(asked.group_id);
-  } else if (is<protocol::HeartbeatRequest>(request)) {
-    const auto& asked = as<protocol::HeartbeatRequest>(request);
-    if (memberships_[client.node].contains(asked.group_id))
-      hear_heartbeat(line, client, asked.group_id, asked.member_id);
-  } else if (is<protocol::LeaveGroupRequest>(request)) {
-    const auto& asked = as<protocol::LeaveGroupRequest>(request);
-    leave(asked.group_id,
-          asked.members.empty() ? asked.member_id : asked.members.front().member_id);
-  }
-}
-
-void WireReads::hear_assignment(Ledger::Line line, const Client& client, const Message& request,
-                                const Message& response) {
-  if (is<protocol::SyncGroupResponse>(response)) {
-    const std::string& group = as<protocol::SyncGroupRequest>(request).group_id;
-    if (!memberships_[client.node].contains(group)) return;
-    hear_heartbeat(line, client, group, as<protocol::SyncGroupRequest>(request).member_id);
-    Membership& own = memberships_[client.node].at(group);
-    if (as<protocol::SyncGroupResponse>(response).error_code == protocol::ErrorCode::kNone)
-      own.joins_until = Instant{0};
-    history().member_joined(reader_of_group(group), run_.world().now());
-  } else if (is<protocol::ConsumerGroupHeartbeatResponse>(response)) {
-    const auto& told = as<protocol::ConsumerGroupHeartbeatResponse>(response);
-    const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
-    if (!told.assignment || asked.member_epoch < 0) return;
-    Membership& own = join(client, asked.group_id);
-    own.joins_until = Instant{0};
-    Subscription& topics = own.members.heard(line, told.member_id.value_or(asked.member_id)).topics;
-    // The coordinator resolves a pattern.
-    for (const auto& topic : told.assignment->topic_partitions) {
-      const std::string* name = run_.driver().watch().name_of(topic.topic_id);
-      if (name != nullptr && topics.insert(*name).second)
-        history().discovered(reader_of_group(asked.group_id), *name, own.since);
-    }
-    subscribe(asked.group_id);
-    history().member_joined(reader_of_group(asked.group_id), run_.world().now());
   }
 }
 
@@ -349,7 +190,8 @@ std::vector<history::ReaderId> WireReads::readers_of(const Fetching& fetching) c
 }
 
 // The fetches of a member that is leaving stay its group's.
-void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching) {
+void WireReads::bind(Ledger::Line line, const Client& client, PartitionRef ref,
+                     Fetching& fetching) {
   const std::string& topic = history().partitions().at(ref).topic;
   std::vector<history::ReaderId> readers;
   for (const auto& [group, own] : memberships_[client.node]) {
@@ -362,6 +204,10 @@ void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching)
                                    fetching.readers.end()) != readers.end())) {
     return;
   }
+  // A consumer may subscribe after it has had an assignment of its own.
+  if (bound && !history().readers()[fetching.readers.front()].joins &&
+      !others_fetch(line, fetching.readers.front(), ref))
+    history().unassigned(fetching.readers.front(), ref, run_.world().now());
   if (readers.size() > 1) ambiguous_.insert(client.id);
   if (readers.empty()) {
     const auto [alone, fresh] = alone_.try_emplace(client.node);
@@ -435,7 +281,7 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
   const auto [broker, to, read_committed, by_name] = asked;
   if (fetching.readers.empty()) resume_membership(client, ref, to);
   if (fetching.readers.empty() && is_new_to(client, ref)) doubts_.first_fetch(client.node, ref, to);
-  bind(client, ref, fetching);
+  bind(line, client, ref, fetching);
   fetching.current = true;
   fetching.broker = broker;
   fetching.read_committed = read_committed;
@@ -454,7 +300,11 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
   const bool moved = (to != before || fetching.beyond) && to != fetching.next && to >= Offset(0);
   fetching.beyond = moved && to > history().partitions().at(ref).end;
   if (!moved || fetching.beyond) return;
-  const Hint hint = std::exchange(hints_[{client.node, ref}], {});
+  Hint hint = std::exchange(hints_[{client.node, ref}], {});
+  // A reset needs ListOffsets. Without that, a running consumer has only looked at its offset.
+  if (before >= Offset(0) && hint.committed && *hint.committed < Offset(0) &&
+      !listed_[client.node][ref].contains(to))
+    hint.committed.reset();
   // Nor is one below it, unless the client's group had come that far.
   if (to < run_.suite().state().find(ref)->ghost_start && hint.committed != to) return;
   for (const history::ReaderId reader : readers_of(fetching)) {
@@ -462,6 +312,11 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
     namesakes_.moved(line, {client.node, broker, reader, ref}, to,
                      hint.resumes_at(to) ? hint.group : "");
     position(client, reader, ref, to, hint, before < Offset(0));
+    // A consumer that restarts without a group waits for the records that it had before.
+    if (before < Offset(0) && !history().readers()[reader].joins &&
+        !others_fetch(line, reader, ref))
+      history().given_back(reader, ref, {{}, to, history().reading(reader, ref)->furthest},
+                           run_.world().now());
   }
   run_.clients().skip_invisible(run_.suite().state(), ref);
 }
@@ -537,7 +392,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
       if (has_records) ref = ledger_.origin_of(*ref, partition.records->front());
       if (partition.error_code == protocol::ErrorCode::kNone) ask_again(line, client, *ref);
       Fetching& fetching = fetches_[line][*ref];
-      if (fetching.readers.empty()) bind(client, *ref, fetching);
+      if (fetching.readers.empty()) bind(line, client, *ref, fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
       if (fetching.error != protocol::ErrorCode::kNone) namesakes_.ended(line, *ref, false);
       if (!has_records) continue;
@@ -567,9 +422,10 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
   const std::vector<history::ReaderId> readers = readers_of(fetching);
   for (const history::ReaderId reader : readers) {
     const bool one_group = history().readers()[reader].joins && !ambiguous_.contains(client.id);
+    const bool sure = one_group && !namesakes_.has_stranger(client.node, reader, ref);
     const history::History::Delivery delivery{
         reader, client.node.value(), static_cast<std::uint32_t>(line) + 1,
-        one_group ? Identity::kSureAfterChange : Identity::kUnsure, reader == readers.back(),
+        sure ? Identity::kSureAfterChange : Identity::kUnsure, reader == readers.back(),
         // Its client discards the response to a request from before a rebalance.
         one_group ? std::optional(fetching.rebalances) : std::nullopt};
     for (const history::Range& range : ranges)

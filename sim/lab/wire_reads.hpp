@@ -143,6 +143,10 @@ class WireReads {
   [[nodiscard]] history::History& history() { return *history_; }
   [[nodiscard]] std::optional<PartitionRef> known(const std::string& topic, Uuid id,
                                                   std::int32_t index) const;
+  [[nodiscard]] bool others_fetch(Ledger::Line line, history::ReaderId reader,
+                                  PartitionRef ref) const;
+
+  // wire_reads_groups.cpp
   history::ReaderId reader_of_group(const std::string& group);
   [[nodiscard]] bool has_real_member(const std::string& group);
   Membership& join(const Client& client, const std::string& group);
@@ -153,6 +157,8 @@ class WireReads {
   void hear_membership(Ledger::Line line, const Client& client, const Message& request);
   void hear_assignment(Ledger::Line line, const Client& client, const Message& request,
                        const Message& response);
+
+  // wire_reads.cpp
   // Whether nothing in the history shows yet that the client wants the partition.
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
   void hear_start(const Client& client, const Message& request);
@@ -160,7 +166,7 @@ class WireReads {
   void resume_membership(const Client& client, PartitionRef ref, Offset to);
   [[nodiscard]] bool is_empty_group(history::ReaderId reader) const;
   [[nodiscard]] std::vector<history::ReaderId> readers_of(const Fetching& fetching) const;
-  void bind(const Client& client, PartitionRef ref, Fetching& fetching);
+  void bind(Ledger::Line line, const Client& client, PartitionRef ref, Fetching& fetching);
   void ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked);
   // The partition for which the line last named the offset that it fetches in `ref`: that one, or a
   // deleted one with its name. Empty if the line does not fetch it.
@@ -206,6 +212,11 @@ class WireReads {
   void confirm(const std::string& group, PartitionRef ref, Offset offset);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);
+  // A member that is killed behind a network partition closes no connection.
+  [[nodiscard]] bool has_live_member(const std::string& group) {
+    return has_real_member(group) && !is_empty_group(reader_of_group(group));
+  }
+  [[nodiscard]] bool may_commit_for(const Commit& commit, NodeIndex client, Offset reached);
   [[nodiscard]] history::ReaderId committer(const Commit& commit);
 
   run::Run& run_;

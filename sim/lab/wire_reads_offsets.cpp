@@ -71,13 +71,23 @@ bool WireReads::was_unstable(NodeIndex client, PartitionRef ref) const {
   return hint != hints_.end() && hint->second.unstable;
 }
 
+// Whether another client's commit may be for a consumer that is not known to work for the group.
+// A tool sets an offset once, whereas an application that commits through an admin client follows
+// its reads.
+bool WireReads::may_commit_for(const Commit& commit, NodeIndex client, Offset reached) {
+  if (!commit.maybe_tool || sought_groups_[client].contains(commit.group)) return true;
+  const auto last = commits_.find({commit.group, commit.partition});
+  return last != commits_.end() && last->second < commit.offset && commit.offset <= reached &&
+         history().readers()[reader_of_group(commit.group)].clients.empty();
+}
+
 // A commit without a generation comes from a consumer that uses assign(), from its transactional
 // producer, or from a tool.
 history::ReaderId WireReads::committer(const Commit& commit) {
   const std::string& group = commit.group;
   const PartitionRef ref = commit.partition;
   const history::ReaderId of_group = reader_of_group(group);
-  if (commit.by_member || has_real_member(group) || run_.driver().roster().members.contains(group))
+  if (commit.by_member || has_live_member(group) || run_.driver().roster().members.contains(group))
     return of_group;
   // The best candidate reads now, is the client itself, is known for the group, has looked for its
   // coordinator or at least for no other, and came furthest.
@@ -90,7 +100,9 @@ history::ReaderId WireReads::committer(const Commit& commit) {
     const bool assigns = !reader.joins && alone_.contains(node);
     const bool own = assigns && node == commit.client;
     const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
-    if (!own && !known && !(assigns && reader.group.empty())) continue;
+    if (!own && !known &&
+        !(assigns && reader.group.empty() && may_commit_for(commit, node, reading.reached)))
+      continue;
     const bool reads = assigns && reading.wanted && (own || known || !commit.maybe_tool);
     const auto& sought = sought_groups_[node];
     const Rank rank{reads,
@@ -217,7 +229,7 @@ void WireReads::take_over(const Commit& commit, history::ReaderId reader) {
   const history::Reading *theirs = history().reading(members, commit.partition),
                          *own = history().reading(reader, commit.partition);
   if (reader == members || theirs == nullptr || !theirs->wanted || own == nullptr ||
-      own->wanted_at == kNever || has_real_member(commit.group))
+      own->wanted_at == kNever || has_live_member(commit.group))
     return;
   const auto connected =
       connected_since_.find(NodeIndex(history().readers()[reader].clients.front()));
@@ -298,6 +310,8 @@ void WireReads::store(const Commit& commit) {
   } else {
     history().offset_reset(reader, ref, offset, run_.suite().state().find(ref)->ghost_start);
   }
+  if (maybe_tool && reading != nullptr && history().readers()[reader].joins)
+    history().goes_on_at(reader, ref, offset, run_.world().now());
 }
 
 template <class Request, class Response>

@@ -37,6 +37,7 @@ struct Record {
 struct Log {
   std::vector<Record> records;
   bool lost = false, unreadable = false;
+  bool has_mirror = false;  // a client with a mirror's id has written to it
 };
 
 std::map<Name, const PartitionState*> partitions_of(const lab::Lab& lab) {
@@ -117,13 +118,14 @@ void add_checkpoint(const RecordView& record, Duration at, Translations& out) {
 }
 
 // With `shared`, other producers write to the target's topic too, so a record that the source lacks
-// is no copy.
+// is no copy. Nor is one with another timestamp, unless a mirror may have written it.
 void match(const std::vector<Record>& originals, const Log& target, bool shared,
            MirroredPartition& out) {
   std::set<std::uint64_t> stamps;
   for (const Record& original : originals) stamps.insert(original.stamped);
-  const bool keeps_times = std::ranges::any_of(
-      target.records, [&stamps](const Record& copy) { return stamps.contains(copy.stamped); });
+  const auto has_its_time = [&stamps](const Record& copy) { return stamps.contains(copy.stamped); };
+  const bool keeps_times =
+      (shared && !target.has_mirror) || std::ranges::any_of(target.records, has_its_time);
   const auto hash = keeps_times ? &Record::stamped : &Record::content;
   std::unordered_map<std::uint64_t, std::vector<std::size_t>> alike;
   for (std::size_t i = 0; i < originals.size(); ++i) alike[originals[i].*hash].push_back(i);
@@ -233,6 +235,10 @@ WireCopies compare_sites(const scenario::Mirror& mirror, WatchedLab source, Watc
     if (attempt.outcome == lab::Attempt::Outcome::kAcked && attempt.base >= Offset(0))
       acked[attempt.partition].push_back(&attempt);
   }
+  std::set<PartitionRef> mirrored;
+  for (const lab::Attempt& attempt : target.lab.ledger().attempts()) {
+    if (attempt.client->mirrors) mirrored.insert(attempt.partition);
+  }
   for (const auto& [name, partition] : partitions_of(source.lab)) {
     if (!scenario::copies(mirror, name.first)) {
       const bool own =
@@ -246,7 +252,8 @@ WireCopies compare_sites(const scenario::Mirror& mirror, WatchedLab source, Watc
     if (name.second == 0) out.topics.push_back(remote.first);
     const auto copy = targets.find(remote);
     const Log from = read_log(source, *partition);
-    const Log to = copy == targets.end() ? Log() : read_log(target, *copy->second);
+    Log to = copy == targets.end() ? Log() : read_log(target, *copy->second);
+    to.has_mirror = copy != targets.end() && mirrored.contains(copy->second->ref);
     MirroredPartition pair = pair_logs(mirror, *partition, from, to, out.copies);
     pair.name = fmt::format("{}-{}", name.first, name.second);
     pair.translations = std::move(translations[remote]);

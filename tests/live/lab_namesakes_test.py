@@ -7,6 +7,7 @@ import labs
 from lab_handover_test import JOINS, NO_MEMBER, STORED, half_read, turn
 from lab_history_test import config, confluent_kafka, member, place, read
 from labs import Lab, check, has, says, with_each
+from serving import eventually
 
 NOTE = 'several consumers read orders with the client.id'
 
@@ -178,6 +179,20 @@ def test_the_note_names_the_limit_of_client_ids():
         report = lab.judge()['report']
         says(report, NOTE, 'all client ids after the first 1000')
         check('its own client.id' not in report, report)
+
+
+def test_observer_after_a_leader_change_repeats_nothing_for_certain():
+    with Lab() as lab:
+        place(lab, range(10))
+        worker = member(lab, 'app', auto_offset_reset='earliest', enable_auto_commit=False)
+        read(worker, 10)
+        worker.commit(asynchronous=False)
+        first = lab.leader()
+        lab.fault({'stop': f'broker({first})'})
+        eventually(lambda: lab.leader() != first, 'another leader')
+        read(observer(lab, 'app', 0), 10)
+        has(lab.judge()['counts'], delivered_twice=0, possibly_delivered_twice=10)
+        worker.close()
 
 
 if __name__ == '__main__':

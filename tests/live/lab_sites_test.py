@@ -120,6 +120,15 @@ def test_with_the_identity_policy_the_target_may_have_records_of_its_own():
         has(lab.verdict()['counts'], mirrored=2, never_mirrored=0)
 
 
+def test_with_the_identity_policy_a_resent_record_is_no_copy():
+    with sites({'replication.policy.class': 'IdentityReplicationPolicy'}) as lab:
+        lab.shop.produce(records(5))
+        resender = lab.west.client()
+        resender.time_ms = lab.shop.time_ms + 1
+        resender.produce(records(5))
+        has(lab.judge()['counts'], mirrored=0, never_mirrored=5)
+
+
 def test_a_mirror_that_does_not_run_is_no_pass():
     with sites() as lab:
         has(lab.judge(), verdict='inconclusive', as_expected=False)
