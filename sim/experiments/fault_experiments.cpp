@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/experiments/rerun.hpp"
 #include "sim/impact/wait_lists.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/outcome/idle_faults.hpp"
@@ -29,15 +30,16 @@ scenario::PlanRef without(scenario::Plan plan, std::optional<std::size_t> origin
   return std::make_shared<const scenario::Plan>(std::move(plan));
 }
 
-// By subject. The topics of one name count as one, because a fault may be what re-creates it.
-std::map<std::string, Duration> totals(const WaitList& list, const Impact& impact,
-                                       const Impact& first) {
+// The topics of one name count as one, because a fault may be what re-creates it.
+std::string subject_of(const WaitList& list, const Impact::Wait& wait) {
+  return list.subject(
+      wait.who, fmt::format("{}-{}", scenario::without_incarnation(wait.topic), wait.partition));
+}
+
+std::map<std::string, Duration> totals(const WaitList& list, const Impact& impact) {
   std::map<std::string, std::vector<history::Period>> periods;
   for (const Impact::Wait& wait : impact.*list.waits) {
-    if (!list.reports(list.shown == nullptr ? impact : first, wait)) continue;
-    const std::string partition =
-        fmt::format("{}-{}", scenario::without_incarnation(wait.topic), wait.partition);
-    std::vector<history::Period>& all = periods[list.subject(wait.who, partition)];
+    std::vector<history::Period>& all = periods[subject_of(list, wait)];
     for (const Impact::Stretch& one : wait.stretches) all.push_back({one.from, one.to});
   }
   std::map<std::string, Duration> out;
@@ -45,14 +47,23 @@ std::map<std::string, Duration> totals(const WaitList& list, const Impact& impac
   return out;
 }
 
+// A wait that only one of the reports shows may be as long in the other run.
+std::set<std::string> reported(const WaitList& list, const Impact& before, const Impact& after) {
+  std::set<std::string> out;
+  for (const Impact* impact : {&before, &after}) {
+    for (const Impact::Wait& wait : impact->*list.waits) {
+      if (list.reports(before, wait)) out.insert(subject_of(list, wait));
+    }
+  }
+  return out;
+}
+
 void compare_waits(const Impact& before, const Impact& after, FaultExperiment& out) {
   for (const WaitList& list : kWaitLists) {
-    std::map<std::string, Duration> from = totals(list, before, before);
-    std::map<std::string, Duration> to = totals(list, after, before);
-    for (const auto& [subject, total] : to) from.try_emplace(subject);
+    std::map<std::string, Duration> from = totals(list, before), to = totals(list, after);
     std::vector<FaultExperiment::Wait> shorter, longer;
-    for (const auto& [subject, total] : from) {
-      const FaultExperiment::Wait wait{subject, total, to[subject]};
+    for (const std::string& subject : reported(list, before, after)) {
+      const FaultExperiment::Wait wait{subject, from[subject], to[subject]};
       const bool only_one = std::min(wait.before, wait.after) == Duration{};
       if (wait.change() > (only_one ? history::kStall * 3 / 2 : kWaitNoise))
         (wait.after < wait.before ? shorter : longer).push_back(wait);
@@ -99,25 +110,14 @@ Verdict verdict_without_limits(const Outcome& outcome) {
              : outcome.verdict;
 }
 
-bool hits_alike(const AppliedFault& a, const AppliedFault& b) {
-  return std::ranges::equal(a.firings, b.firings, [](const auto& one, const auto& other) {
-    return one.nodes == other.nodes && one.at - other.at <= kWaitNoise &&
-           other.at - one.at <= kWaitNoise;
-  });
-}
-
 // Triggers and targets follow the cluster's state, so other faults may change with this one.
 void compare_faults(const Outcome& before, const Outcome& after, FaultExperiment& out) {
-  for (const auto& [origin, fault] : before.applied_faults) {
-    if (!out.origin || origin == out.origin) continue;
-    if (!after.applied_faults.contains(origin)) {
-      out.faults_gone.push_back(fault.name);
-    } else if (!hits_alike(fault, after.applied_faults.at(origin))) {
-      out.faults_changed.push_back(fault.name);
-    }
-  }
-  for (const auto& [origin, fault] : after.applied_faults) {
-    if (!before.applied_faults.contains(origin)) out.faults_new.push_back(fault.name);
+  for (const auto& [origin, change] : fault_changes(before, after)) {
+    if (change.kind != FaultChange::kNew && (!out.origin || origin == out.origin)) continue;
+    (change.kind == FaultChange::kNew    ? out.faults_new
+     : change.kind == FaultChange::kGone ? out.faults_gone
+                                         : out.faults_changed)
+        .push_back(change.name);
   }
 }
 

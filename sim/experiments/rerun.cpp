@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <memory>
 
 #include "engine/base/printable.hpp"
 #include "engine/config/value_text.hpp"
+#include "sim/experiments/fault_experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -48,28 +50,40 @@ bool brokers_value_changes(const scenario::Model& model, const std::string& name
   });
 }
 
-// Targets follow the cluster's state, so the two runs may differ in more than the setting. Empty if
-// each fault has hit the same nodes.
+// Empty if both runs have the same faults.
 std::string other_faults(const Outcome& before, const Outcome& after) {
-  std::map<std::size_t, std::string> all;  // by place in the scenario
-  for (const auto& [origin, fault] : before.applied_faults) {
-    const auto other = after.applied_faults.find(origin);
-    if (other == after.applied_faults.end()) {
-      all[origin] = fault.name + " is not applied then";
-    } else if (!std::ranges::equal(fault.firings, other->second.firings, {},
-                                   &AppliedFault::Firing::nodes, &AppliedFault::Firing::nodes)) {
-      all[origin] = fault.name + " has other targets then";
-    }
-  }
-  for (const auto& [origin, fault] : after.applied_faults) {
-    if (!before.applied_faults.contains(origin)) all[origin] = fault.name + " is applied only then";
-  }
+  constexpr std::array kWords = {"is not applied then", "is applied only then",
+                                 "has other targets then", "fires at another time then"};
+  const std::map<std::size_t, FaultChange> all = fault_changes(before, after);
   if (all.empty()) return {};
-  return fmt::format("the faults differ: {}{}", printable(all.begin()->second),
+  const FaultChange& first = all.begin()->second;
+  return fmt::format("the faults differ: {} {}{}", printable(first.name), kWords.at(first.kind),
                      all.size() > 1 ? fmt::format("; {} more", all.size() - 1) : "");
 }
 
 }  // namespace
+
+std::map<std::size_t, FaultChange> fault_changes(const Outcome& before, const Outcome& after) {
+  using Firing = AppliedFault::Firing;
+  const auto close = [](Instant a, Instant b) { return std::max(a - b, b - a) <= kWaitNoise; };
+  std::map<std::size_t, FaultChange> out;
+  for (const auto& [origin, fault] : before.applied_faults) {
+    const auto other = after.applied_faults.find(origin);
+    if (other == after.applied_faults.end()) {
+      out[origin] = {FaultChange::kGone, fault.name};
+    } else if (!std::ranges::equal(fault.firings, other->second.firings, {}, &Firing::nodes,
+                                   &Firing::nodes)) {
+      out[origin] = {FaultChange::kOtherTargets, fault.name};
+    } else if (!std::ranges::equal(fault.firings, other->second.firings, close, &Firing::at,
+                                   &Firing::at)) {
+      out[origin] = {FaultChange::kOtherTime, fault.name};
+    }
+  }
+  for (const auto& [origin, fault] : after.applied_faults) {
+    if (!before.applied_faults.contains(origin)) out[origin] = {FaultChange::kNew, fault.name};
+  }
+  return out;
+}
 
 bool goes_further(const scenario::Model& resolved, const std::string& topic,
                   const checkers::SettingChange& setting) {
@@ -171,6 +185,8 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
     if (count.has(scenario::Count::kHarm))
       compare(std::string(count.name), count.has(scenario::Count::kVaries) ? 10 : 0);
   }
+  // Records that no longer fail may only have waited until their producer crashed.
+  compare("unknown", 10);
   for (const char* name : {"seconds without acks", "seconds without reads",
                            "seconds without commits", "seconds without offset commits"}) {
     if (name != measured) compare(name, 5);

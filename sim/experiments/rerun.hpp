@@ -2,6 +2,7 @@
 // What experiments share: the second run, and what else has changed in it.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,6 +37,15 @@ struct TopicSettings {
 // With the seed of `before`. Empty when it was stopped.
 [[nodiscard]] std::optional<Outcome> run_again(const scenario::Model& model, const Outcome& before,
                                                const RunOptions& options, const Finisher& finish);
+// Targets and triggers follow the cluster's state, so two runs may differ in their faults.
+struct FaultChange {
+  enum Kind : std::uint8_t { kGone, kNew, kOtherTargets, kOtherTime };
+  Kind kind = kGone;
+  std::string name;
+};
+// By place in the scenario.
+[[nodiscard]] std::map<std::size_t, FaultChange> fault_changes(const Outcome& before,
+                                                               const Outcome& after);
 // A wait also gets shorter when nothing is left to wait for. `measured`: a count that the caller
 // reports itself.
 void add_side_effects(const Outcome& before, const Outcome& after, Experiment& out,

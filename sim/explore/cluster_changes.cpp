@@ -1,6 +1,7 @@
 #include "sim/explore/cluster_changes.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <type_traits>
@@ -124,12 +125,14 @@ struct ChangeTeller::Teller {
     FaultNodes& struck = self.struck_;
     struck.add(self.run_.nodes()[event.node].name, event);
     const bool links = !struck.from.empty() || !struck.to.empty();
-    if (links ? nodes_to_come(event) > 0 : !first) return;
+    if (nodes_to_come(event) > 0) return;
     const std::string kind = kind_of_fault(n.kind);
-    std::string text = fault_text(kind, struck);
-    std::string key = self.by_ == NodesBy::kName ? text
-                      : links ? fmt::format("{} {} {}", kind, struck.from.size(), struck.to.size())
-                              : fmt::format("{} {}", kind, self.who(event.node));
+    std::string text = fault_text(kind, links ? struck : FaultNodes{{struck.all.back()}, {}, {}});
+    std::string key =
+        !links ? fmt::format("{} {}", kind, self.who(event.node))
+        : self.by_ == NodesBy::kName
+            ? fmt::format("{} {} {}", text, fmt::join(struck.from, ","), fmt::join(struck.to, ","))
+            : fmt::format("{} {} {}", kind, struck.from.size(), struck.to.size());
     add("faults", std::move(key), std::move(text));
   }
   // A crash and a power loss are faults, which are told already.

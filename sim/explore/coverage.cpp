@@ -29,7 +29,8 @@ Coverage::Stage stage_of(const run::Run& run, std::size_t fault) {
   using Stage = Coverage::Stage;
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
   if (outcome.fired == 0) return outcome.too_late ? Stage::kTooLate : Stage::kNeverFired;
-  if (outcome.applied > 0 && run::had_effect(run, fault)) return Stage::kEffect;
+  if (outcome.applied > 0 && run::had_effect(run, fault))
+    return run::throttled_nothing(run, fault) ? Stage::kHitNothing : Stage::kEffect;
   using scenario::Idle;
   const std::set<Idle> why = run::why_idle(run, fault);
   if (why.contains(Idle::kUnaffected)) return Stage::kUnaffected;

@@ -1,6 +1,7 @@
 #include "sim/explore/fault_words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <variant>
 
@@ -19,7 +20,7 @@ const note::FaultSide* side_in(const trace::Event& event) {
 
 std::string some_nodes(const std::vector<std::string>& nodes) {
   if (nodes.empty()) return "all nodes";
-  if (nodes.size() == 1) return nodes.front();
+  if (nodes.size() <= 2) return fmt::format("{}", fmt::join(nodes, ", "));
   return fmt::format("{} nodes", nodes.size());
 }
 
@@ -48,9 +49,8 @@ std::string fault_text(const std::string& kind, const FaultNodes& nodes) {
   const bool sides = !nodes.from.empty() || !nodes.to.empty();
   if (!sides || nodes.from == nodes.to) {
     const std::size_t count = nodes.all.size();
-    if (count <= 1) return fmt::format("{} of {}", kind, some_nodes(nodes.all));
-    return fmt::format("{} of {} and {} more {}", kind, nodes.all.front(), count - 1,
-                       count == 2 ? "node" : "nodes");
+    if (count <= 2) return fmt::format("{} of {}", kind, some_nodes(nodes.all));
+    return fmt::format("{} of {} and {} more nodes", kind, nodes.all.front(), count - 1);
   }
   return fmt::format("{} {} {} {} {}", kind, nodes.one_way ? "from" : "between",
                      some_nodes(nodes.from), nodes.one_way ? "to" : "and", some_nodes(nodes.to));

@@ -13,11 +13,18 @@
 #include "sim/explore/steadier.hpp"
 #include "sim/explore/trials.hpp"
 #include "sim/scenario/check.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::explore {
 namespace {
+
+bool limits_a_percentile(const scenario::Expect& expect) {
+  return std::ranges::any_of(expect.at_most, [](const auto& limit) {
+    return scenario::parse_count_name(limit.first).value().count->has(scenario::Count::kOfLatency);
+  });
+}
 
 using Standing = ShrinkResult::Standing;
 
@@ -250,6 +257,8 @@ class Shrinker {
   void reduce() {
     // Any limit is exceeded if the faults are severe enough.
     const bool violates = kind_ == FailureKind::kViolation;
+    // Any fault can raise a percentile of few records, so only the full run shows which one does.
+    if (!violates && limits_a_percentile(model_.expect)) take_halves("faults");
     bool any = true;
     while (any && !time_is_up()) {
       any = shorten_chaos();

@@ -513,6 +513,10 @@ bool Impact::Wait::stuck() const { return alone > kStall; }
 
 bool Impact::Wait::lingers() const { return !stuck() && reasons.front().cause.why == Why::kLinger; }
 
+bool Impact::Wait::holds() const {
+  return !stuck() && reasons.front().cause.why == Why::kPausedClient;
+}
+
 Duration Impact::Wait::batching() const {
   Duration sum;
   for (const Reason& one : reasons) {

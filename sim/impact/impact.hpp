@@ -61,6 +61,8 @@ struct Impact {
     [[nodiscard]] bool stuck() const;
     // Of a producer: whether it mostly waited for its batches to fill, which is no outage.
     [[nodiscard]] bool lingers() const;
+    // Of a producer: whether it mostly held records because it was paused itself.
+    [[nodiscard]] bool holds() const;
     // For how long it waited for a batch or a fetch to fill.
     [[nodiscard]] Duration batching() const;
   };

@@ -20,7 +20,7 @@ struct WaitList {
 
   // Whether the wait is no mere repetition of one in another list.
   [[nodiscard]] bool reports(const Impact& impact, const Impact::Wait& wait) const {
-    if (waits == &Impact::unacknowledged) return wait.stuck() || wait.lingers();
+    if (waits == &Impact::unacknowledged) return wait.stuck() || wait.lingers() || wait.holds();
     return shown == nullptr || (impact.*shown)();
   }
   // "writes to orders-0"

@@ -33,18 +33,6 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-// It set a limit that nothing reached.
-bool throttled_nothing(const Run& run, const scenario::Action& action) {
-  if (run.world().options().foreign != nullptr) return false;
-  if (const auto* throttle = action.as<scenario::faults::ThrottleReplication>())
-    return throttle->limit.value() > 0 && !run.hindrances().held_back();
-  const auto* quota = action.as<scenario::faults::SetQuota>();
-  return quota != nullptr && run.hindrances().throttled() == 0 &&
-         run.hindrances().throttled_silently() == 0 &&
-         std::ranges::any_of(quota->quotas(),
-                             [](const auto& one) { return protocol::is_positive(one.second); });
-}
-
 }  // namespace
 
 std::set<Idle> why_idle(const Run& run, std::size_t fault) {
@@ -81,6 +69,18 @@ bool had_effect(const Run& run, std::size_t fault) {
          !run.plan().model.faults[fault].action->idle_after(progress.effects);
 }
 
+bool throttled_nothing(const Run& run, std::size_t fault) {
+  const scenario::Action& action = run.plan().model.faults[fault].action;
+  if (run.world().options().foreign != nullptr) return false;
+  if (const auto* throttle = action.as<scenario::faults::ThrottleReplication>())
+    return throttle->limit.value() > 0 && !run.hindrances().held_back();
+  const auto* quota = action.as<scenario::faults::SetQuota>();
+  return quota != nullptr && run.hindrances().throttled() == 0 &&
+         run.hindrances().throttled_silently() == 0 &&
+         std::ranges::any_of(quota->quotas(),
+                             [](const auto& one) { return protocol::is_positive(one.second); });
+}
+
 std::string name_of(const scenario::Fault& fault) {
   return fault.label.empty() ? action_text(fault.action) : fault.label;
 }
@@ -99,7 +99,7 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     add_incomplete(run, i, out);
     // A scenario may be meant to show that, so the verdict stays.
     const IdleFault unreached{name_of(model.faults[i]), Idle::kNoThrottling};
-    if (throttled_nothing(run, model.faults[i].action) && std::ranges::count(out, unreached) == 0)
+    if (throttled_nothing(run, i) && std::ranges::count(out, unreached) == 0)
       out.push_back(unreached);
   }
   for (const scenario::Fault& fault : run.plan().too_rare)

@@ -16,6 +16,8 @@ namespace logarium::run {
 [[nodiscard]] std::vector<IdleFault> idle_faults_of(const Run& run);
 // `fault` is an index into the plan's faults.
 [[nodiscard]] bool had_effect(const Run& run, std::size_t fault);
+// Whether it set a quota or a replication throttle that nothing reached.
+[[nodiscard]] bool throttled_nothing(const Run& run, std::size_t fault);
 // A fault that fired several times may have had several reasons. REQUIRES: it had no effect.
 [[nodiscard]] std::set<scenario::Idle> why_idle(const Run& run, std::size_t fault);
 // Adds what a fault that had an effect has left undone.

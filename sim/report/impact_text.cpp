@@ -289,16 +289,14 @@ std::string impact_text(const Outcome& outcome) {
   const Impact& impact = outcome.impact;
   const Instant start = outcome.ready.value_or(Instant{});
   const auto any = [](const Impact::Wait&) { return true; };
-  const auto paused = [](const Impact::Wait& wait) {
-    return !wait.stuck() && wait.reasons.front().cause.why == Why::kPausedClient;
-  };
   std::string out =
       waits_text("writes", "unavailable", grouped(impact.unwritable, any), start) +
       waits_text("writes", "{who} stuck while others wrote,",
                  grouped(impact.unacknowledged, &Impact::Wait::stuck), start) +
       waits_text("writes", "{who} batched records",
                  grouped(impact.unacknowledged, &Impact::Wait::lingers), start) +
-      waits_text("writes", "{who} held records", grouped(impact.unacknowledged, paused), start) +
+      waits_text("writes", "{who} held records",
+                 grouped(impact.unacknowledged, &Impact::Wait::holds), start) +
       waits_text("reads", "{who} stalled", grouped(impact.unreadable, any), start) +
       waits_text("reads", "new records stayed above the high watermark",
                  grouped(impact.unreplicated, any), start) +

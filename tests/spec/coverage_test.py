@@ -139,6 +139,14 @@ class Coverage(unittest.TestCase):
         coverage = json.loads(self.sweep("--coverage", "--json"))["coverage"]
         self.assertEqual([one["index"] for one in coverage["faults_without_effect"]], [3, 4])
 
+    def test_a_quota_that_nothing_reaches_has_no_effect(self):
+        for rate, idle in ("1GB/s", [0]), ("100B/s", []):
+            quota = {"client.id": "<default>", "producer_byte_rate": rate}
+            self.write(OUTAGE | {"faults": [{"at": "100ms", "set quota": quota}],
+                                 "phases": [{"chaos": "4s"}], "duration": "300s"})
+            coverage = json.loads(self.sweep("--coverage", "--json"))["coverage"]
+            self.assertEqual([one["index"] for one in coverage["faults_without_effect"]], idle)
+
     def test_an_unknown_mark_is_refused(self):
         for name, advice in ((EXPANSION[:-1], f'did you mean "{EXPANSION}"?'),
                              ("Replica", 'did you mean "replica"?'), ("", "marks` lists them")):

@@ -76,6 +76,15 @@ class Diff(unittest.TestCase):
     def diff(self, *arguments, code=DIFFERENT):
         return json.loads(run("diff", *arguments, "--json", code=code).stdout)
 
+    def test_faults_that_differ_in_their_second_node(self):
+        for fault in (lambda nodes: {"pause": nodes},
+                      lambda nodes: {"cut": {"from": "clients", "to": nodes}}):
+            files = [self.write(f"{other}.json", SMALL | {"faults": [
+                {"at": "3s", "for": "100ms", **fault(["broker(1)", f"broker({other})"])}]})
+                for other in (2, 3)]
+            changes = str(self.diff(*files)["changes"])
+            self.assertTrue("broker-2" in changes and "broker-3" in changes, changes)
+
     def test_one_dropped_message_is_named(self):
         scenario = copy.deepcopy(SMALL)
         scenario["faults"] = [ONE_MESSAGE]

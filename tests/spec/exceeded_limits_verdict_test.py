@@ -151,6 +151,14 @@ class ExpiredTransactionalIds(Case):
 
 
 class RequestQuota(Case):
+    def test_a_fraction_lies_between_its_neighbours(self):
+        def requests(share):
+            quota = {'at': '0s', 'set quota': {'client.id': 'w-1', 'request_percentage': share}}
+            writer = producer(name='w', rate='200/s', config={'linger.ms': 0})
+            return chaos(45, quota, clients=[writer])['counts']['throttled responses']
+        self.assertEqual(requests(0.5), requests('0.500'))
+        self.assertNotIn(requests(0.5), (0, requests(1)))
+
     def test_a_consumer_that_stays_over_it_gets_records_in_bursts(self):
         """On Kafka 4.4.0 the longest end-to-end latency is 11.1 s."""
         quota = {'at': '5s', 'set quota': {'client.id': 'w-1', 'request_percentage': 1}}

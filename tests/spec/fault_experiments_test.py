@@ -50,6 +50,19 @@ class Waits(Case):
                              [{'wait': 'writes to t-0', 'before_s': both, 'after_s': 0}])
         self.assertEqual(found[2]['waits'], [])
 
+    def test_a_paused_producer_waits_only_with_its_pause(self):
+        writer = producer(name='a', config={'linger.ms': 500})
+        found = experiments(fault(10, 'pause', 'client(a-1)', 15), clients=[writer])
+        (wait,) = [one for one in found[0]['waits'] if one['wait'] == 'writes of a-1 to t-0']
+        self.assertAlmostEqual(wait['before_s'] - wait['after_s'], 15, delta=1)
+
+    def test_a_wait_that_only_one_report_shows_is_not_taken_as_zero(self):
+        writer = producer(config={'linger.ms': 2000})
+        found = experiments(fault(10, 'crash', 'broker(1)', 40), clients=[writer],
+                            phases=[{'chaos': '25s'}])
+        self.assertEqual([one for one in found[0]['waits']
+                          if one['after_s'] > one['before_s'] + 10], [])
+
     def test_a_short_pause_needs_no_controller(self):
         found = experiments(QUORUM, fault(10, 'pause', 'broker(1)', 5))
         self.assertEqual([len(found[index]['waits']) for index in (0, 1)], [0, 1])
@@ -143,6 +156,20 @@ class ChangedSettings(unittest.TestCase):
         self.assertIn('the faults differ: crash leader(t-0) at 15.0 s is applied only then',
                       self.side_effects('leader(t-0)'))
         self.assertNotIn('the faults differ', self.side_effects('broker(3)'))
+
+    def test_a_trigger_that_moves_is_named(self):
+        crash = {'when': {'appended': 't-0', 'nth': 18}, 'crash': 'broker(1)', 'for': '40s'}
+        result = run('--explain', topics=CLUSTER['topics'], faults=[crash], duration='60s',
+                     clients=[producer(rate='20/s', config={'linger.ms': 2000})])
+        (tried,) = [one for one in result['experiments'] if one['setting'] == 'linger.ms']
+        self.assertIn('fires at another time then', str(tried['side_effects']))
+
+    def test_failed_records_that_become_unknown_are_named(self):
+        writer = producer(config={'delivery.timeout.ms': 3000, 'request.timeout.ms': 2000})
+        text = call(['run'], {'clients': [writer], 'faults': [
+            fault(5, 'crash', 'brokers', 30), fault(28, 'crash', 'client(producer-1)', 1)]},
+            '--explain').stdout
+        self.assertRegex(text, r'but \d+ unknown instead of \d+')
 
 
 if __name__ == '__main__':

@@ -183,6 +183,24 @@ def keeps_the_cause_of_a_wait(folder):
     must(code == 1 and cause["why"] == "under min ISR", str(cause))
 
 
+def keeps_the_fault_behind_a_percentile(folder):
+    """In a run of a few records any pause would exceed the limit."""
+    scenario = {
+        "name": "p99",
+        "duration": "60s",
+        "topics": [{"name": "t", "assignment": [[1, 2, 3]]}],
+        "clients": [{"producer": {"topic": "t"}}],
+        "faults": [
+            {"at": "1s", "for": "100ms", "pause": "broker(2)"},
+            {"at": "30s", "for": "10s", "latency": {"from": "clients", "to": "brokers",
+                                                    "by": "100ms"}},
+        ],
+        "expect": {"at most": {"p99 write latency": "80ms"}},
+    }
+    code, out, err = run("shrink", write(folder, "p99.json", scenario))
+    must(code == 0 and ["latency" in one for one in json.loads(out)["faults"]] == [True], out + err)
+
+
 def keeps_a_rate_below_the_default(folder):
     scenario = {
         "name": "slow",
@@ -404,6 +422,7 @@ def main():
         refuses(folder, outage)
         keeps_the_cause_of_an_exceeded_limit(folder)
         keeps_the_cause_of_a_wait(folder)
+        keeps_the_fault_behind_a_percentile(folder)
         keeps_a_rate_below_the_default(folder)
         keeps_the_role_that_decides_a_missed_deadline(folder)
         makes_no_fault_more_severe_for_a_limit(folder)

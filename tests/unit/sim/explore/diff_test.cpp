@@ -267,7 +267,7 @@ TEST_CASE("a fault of links is named by its ends") {
   cut.add("broker-1", told(note::LinkSide::kTo, false));
   cut.add("broker-2", told(note::LinkSide::kFrom, false));
   cut.add("broker-3", told(note::LinkSide::kTo, false));
-  CHECK(fault_text("cut", cut) == "cut between broker-2 and 2 nodes");
+  CHECK(fault_text("cut", cut) == "cut between broker-2 and broker-1, broker-3");
   FaultNodes one_way;
   one_way.add("broker-1", told(note::LinkSide::kFrom, true));
   CHECK(fault_text("loss", one_way) == "loss from broker-1 to all nodes");
