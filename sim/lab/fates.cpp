@@ -11,6 +11,7 @@
 #include "engine/base/note_values.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
+#include "sim/lab/wire_timestamps.hpp"
 #include "sim/observers/read_back.hpp"
 
 namespace logarium::lab {
@@ -101,8 +102,9 @@ bool is_final(const Attempt& attempt) {
   const auto error = static_cast<protocol::ErrorCode>(attempt.error);
   const bool renumbers = error == kOutOfOrderSequenceNumber || error == kUnknownProducerId ||
                          error == kInvalidProducerEpoch;
-  // The Java client, which keeps timestamps, splits the batch.
-  const bool splits = error == kMessageTooLarge && !attempt.restamped;
+  // The Java client and kafka-python, which keep timestamps, split the batch.
+  const bool splits =
+      error == kMessageTooLarge && attempt.batch.record_count > 1 && !stamps_when_it_sends(attempt);
   return attempt.outcome == Attempt::Outcome::kRefused && !attempt.batch.is_transactional() &&
          !protocol::is_retriable(error) && !renumbers && !splits;
 }
@@ -180,7 +182,10 @@ Instant Fates::repeatable_from(const Sending& sending, bool alone) const {
 // Whether each of these sendings of one identity can be a retry of the one before it.
 bool Fates::is_one_record(std::span<const Sending> sendings) const {
   return std::ranges::adjacent_find(sendings, [this](const Sending& one, const Sending& next) {
-           return one.attempt == next.attempt ||
+           const Attempt& first = attempt_of(one);
+           const bool anew =
+               first.client->kafka_python && is_own_copy(first) && one.stamped != next.stamped;
+           return anew || one.attempt == next.attempt ||
                   (repeatable_from(one, true) > attempt_of(next).sent && !timed_out(one, next));
          }) == sendings.end();
 }
@@ -537,18 +542,22 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
     if (metadata::is_internal(*topic) || !run::fits_any(topics_, *topic)) continue;
     const Offset held = run::end_of_copies(*partition);
     const bool deleted = placed.deleted;
-    for (const checkers::LogEntry& entry : partition->ghost) {
+    const auto visit = [&, index = ref.partition](const checkers::LogEntry& entry) {
       std::optional<protocol::Batch> batch = ledger_.stored(*partition, entry);
-      if (!batch || entry.base >= held) continue;
+      if (!batch) return;
       const bool visible =
           !batch->is_transactional() || state.transactions().outcome_at(*partition, entry.base) ==
                                             note::TransactionOutcome::kCommitted;
-      each_record(*std::move(batch), *topic, ref.partition,
+      each_record(*std::move(batch), *topic, index,
                   [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
                     take({*topic, *partition, record, entry.leader_epoch,
                           find(stamped) ? stamped : plain, visible, deleted});
                   });
+    };
+    for (const checkers::LogEntry& entry : partition->ghost) {
+      if (entry.base < held) visit(entry);
     }
+    std::ranges::for_each(run::tail_of(*partition), visit);
   }
 }
 

@@ -52,12 +52,9 @@ Uuid Ledger::id_of(const std::string& name, Uuid id) const {
 
 Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& request) {
   Entry entry{attempts_.size(), 0};
-  if (protocol::is<protocol::InitProducerIdRequest>(request)) {
-    const auto& id = protocol::as<protocol::InitProducerIdRequest>(request).transactional_id;
-    if (id)
-      initialised_by_[transaction_ref(*id)] = {history::Committer::Kind::kTransactions,
-                                               client.node.value(), *id};
-  }
+  if (protocol::is<protocol::InitProducerIdRequest>(request))
+    entry.transactional_id =
+        protocol::as<protocol::InitProducerIdRequest>(request).transactional_id;
   if (!protocol::is<protocol::ProduceRequest>(request) || totals_.full) return entry;
   const auto& produce = protocol::as<protocol::ProduceRequest>(request);
   for (const auto& topic : produce.topic_data) {
@@ -95,17 +92,22 @@ void Ledger::refuse_more() {
   run_.world().begin(refusal, {std::numeric_limits<std::int32_t>::max()});
 }
 
-void Ledger::answered(const Client& client, Entry entry, const Message& response) {
+void Ledger::answered(const Client& client, const Entry& entry, const Message& response) {
   if (protocol::is<protocol::ProduceResponse>(response)) {
     acknowledge(protocol::as<protocol::ProduceResponse>(response), entry);
   } else if (protocol::is<protocol::FetchResponse>(response)) {
     deliver(client, protocol::as<protocol::FetchResponse>(response));
+  } else if (const std::optional<std::string>& id = entry.transactional_id;
+             id && protocol::as<protocol::InitProducerIdResponse>(response).error_code ==
+                       ErrorCode::kNone) {
+    initialised_by_[transaction_ref(*id)] = {history::Committer::Kind::kTransactions,
+                                             client.node.value(), *id};
   }
   run_.world().tell(client.node, notes_);
   notes_.clear();
 }
 
-void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry) {
+void Ledger::acknowledge(const protocol::ProduceResponse& response, const Entry& entry) {
   std::multimap<std::pair<std::string_view, std::int32_t>, Attempt*> open;
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
     Attempt& attempt = attempts_[i];
@@ -128,11 +130,36 @@ void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry)
       }
       if (attempt.partition.topic == kZeroUuid)
         attempt.partition.topic = id_of(name, topic.topic_id);
+      attempt.partition = written_to(attempt, Offset(answer.base_offset));
       acknowledge_earlier(attempt, Offset(answer.base_offset));
       acked_at(attempt, Offset(answer.base_offset));
     }
   }
   for (const auto& [place, attempt] : open) end(*attempt, Attempt::Outcome::kUnknown);
+}
+
+// A request that names its topic may reach the broker after that was re-created.
+PartitionRef Ledger::written_to(const Attempt& attempt, Offset base) const {
+  const auto& partitions = run_.history().partitions();
+  std::optional<PartitionRef> one =
+      PartitionRef{id_of(*attempt.topic, kZeroUuid), attempt.partition.partition};
+  for (; one && one != attempt.partition && partitions.contains(*one);
+       one = partitions.at(*one).predecessor) {
+    if (written_as(*one, base, attempt.batch) != nullptr) return *one;
+  }
+  return attempt.partition;
+}
+
+const protocol::Batch* Ledger::written_as(PartitionRef ref, Offset base,
+                                          const protocol::Batch& sent) const {
+  const protocol::Batch* found = nullptr;
+  for (auto at = written_.lower_bound({ref, base, LeaderEpoch(-1)}); at != written_.end(); ++at) {
+    const protocol::Batch& stored = at->second;
+    if (std::get<0>(at->first) != ref || stored.base_offset != base) break;
+    if (stored.record_count == sent.record_count && stored.base_timestamp == sent.base_timestamp)
+      found = &stored;
+  }
+  return found;
 }
 
 void Ledger::acked_at(Attempt& attempt, Offset base) {
@@ -177,18 +204,12 @@ std::optional<Offset> Ledger::written_before(PartitionRef ref, Offset end,
 
 // A leader packs a batch anew where the topic asks for another codec.
 std::uint64_t Ledger::content_as_stored(const Attempt& attempt, Offset base) const {
-  auto at = written_.lower_bound({attempt.partition, base, LeaderEpoch(-1)});
-  for (; at != written_.end(); ++at) {
-    const protocol::Batch& stored = at->second;
-    if (std::get<0>(at->first) != attempt.partition || stored.base_offset != base) break;
-    const bool same = stored.record_count == attempt.batch.record_count &&
-                      stored.base_timestamp == attempt.batch.base_timestamp;
-    if (same && stored.codec() != attempt.batch.codec()) return stored.content();
-  }
-  return attempt.batch.content();
+  const protocol::Batch* stored = written_as(attempt.partition, base, attempt.batch);
+  return stored != nullptr && stored->codec() != attempt.batch.codec() ? stored->content()
+                                                                       : attempt.batch.content();
 }
 
-void Ledger::unanswered(Entry entry) {
+void Ledger::unanswered(const Entry& entry) {
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
     end(attempts_[i], Attempt::Outcome::kUnknown);
   }
@@ -206,7 +227,8 @@ Instant Ledger::repeatable_from(const Attempt& attempt) const {
   // A client that closes abruptly leaves answers unread.
   if (!closed.orderly && !closed.by_us) return closed.at;
   // A client that gives up waiting may close while the answer is on its way.
-  return attempt.ended - attempt.sent > kPromptAnswer ? closed.at : kNever;
+  const bool slow = attempt.ended - attempt.sent > kPromptAnswer;
+  return slow && closed.at - attempt.ended <= kUnreadFor ? closed.at : kNever;
 }
 
 Instant Ledger::closed_right_after(const Attempt& attempt) const {

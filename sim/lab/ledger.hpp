@@ -58,6 +58,7 @@ class Ledger {
   // The attempts of one request.
   struct Entry {
     std::size_t first = 0, count = 0;
+    std::optional<std::string> transactional_id = {};  // of an InitProducerId request
   };
   // When a client was first sent records of a partition.
   using Reads = std::map<std::pair<NodeIndex, PartitionRef>, Instant>;
@@ -74,9 +75,9 @@ class Ledger {
   // ---- between events ---------------------------------------------------------------------------
   [[nodiscard]] Line open_line(NodeIndex broker);
   [[nodiscard]] Entry requested(Line line, const Client& client, const Message& request);
-  void answered(const Client& client, Entry entry, const Message& response);
+  void answered(const Client& client, const Entry& entry, const Message& response);
   // The client did not get the answer, or did not read it.
-  void unanswered(Entry entry);
+  void unanswered(const Entry& entry);
   // `orderly`: the client has closed it, and had read all.
   void close_line(Line line, bool orderly, bool by_us) {
     closed_[line] = {run_.world().now(), orderly, by_us};
@@ -112,7 +113,11 @@ class Ledger {
   [[nodiscard]] const Totals& totals() const { return totals_; }
 
  private:
-  void acknowledge(const protocol::ProduceResponse& response, Entry entry);
+  void acknowledge(const protocol::ProduceResponse& response, const Entry& entry);
+  [[nodiscard]] PartitionRef written_to(const Attempt& attempt, Offset base) const;
+  // The batch as a leader has written it at this offset; else null.
+  [[nodiscard]] const protocol::Batch* written_as(PartitionRef ref, Offset base,
+                                                  const protocol::Batch& sent) const;
   void acked_at(Attempt& attempt, Offset base);
   void acknowledge_earlier(const Attempt& later, Offset base);
   [[nodiscard]] std::optional<Offset> written_before(PartitionRef ref, Offset end,

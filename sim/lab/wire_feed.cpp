@@ -54,7 +54,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   clients_[line] = &client;
 }
 
-void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
+void WireFeed::requested(Ledger::Line line, const Ledger::Entry& entry, const Message& request) {
   const Client& client = *clients_.at(line);
   const NodeIndex broker = peers_[client.node].lines.at(line).broker;
   unsent_.requested(client, request);
@@ -210,7 +210,7 @@ void WireFeed::follow_line(const Attempt& attempt, history::WriterId writer, Ins
   if (first->second == attempt.sent) first_sent_.erase(first);
 }
 
-void WireFeed::end_attempts(Ledger::Entry entry) {
+void WireFeed::end_attempts(const Ledger::Entry& entry) {
   const Instant now = run_.world().now();
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
     const Attempt& attempt = ledger_.attempts()[i];

@@ -27,7 +27,7 @@ class WireFeed final : public run::RealClients {
 
   // Between events, each after the ledger has heard of the same.
   void opened(Ledger::Line line, const Client& client, NodeIndex broker);
-  void requested(Ledger::Line line, Ledger::Entry entry, const Message& request);
+  void requested(Ledger::Line line, const Ledger::Entry& entry, const Message& request);
   void answered(Ledger::Line line, const Message& request, const Message& response);
   void closed(Ledger::Line line, bool by_client);
 
@@ -131,7 +131,7 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] std::optional<client::Blocker> former_leader(NodeIndex client,
                                                              PartitionRef ref) const;
   [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
-  void end_attempts(Ledger::Entry entry);
+  void end_attempts(const Ledger::Entry& entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);
   void look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,

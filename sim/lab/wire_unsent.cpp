@@ -266,10 +266,12 @@ void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
 }
 
 void UnsentWrites::add_given_up_to(
-    run::Evidence& evidence, const std::function<bool(const std::string&)>& is_counted) const {
+    run::Evidence& evidence,
+    const std::function<bool(const std::string&, history::ClientId)>& is_counted) const {
   std::map<std::string, std::vector<history::ClientId>> idle, unseen;  // by topic
   for (const auto& [client, topics] : interests_) {
     for (const auto& [topic, interest] : topics) {
+      if (is_counted(topic, client.value())) continue;
       if (interest.in_blackout) unseen[topic].push_back(client.value());
       if (interest.wrote ? !interest.idle.empty()
                          : std::ranges::any_of(interest.idle, &IdleProcess::like_producer))
@@ -278,7 +280,7 @@ void UnsentWrites::add_given_up_to(
   }
   const auto add = [&](const auto& by_topic, std::string_view what) {
     for (const auto& [topic, clients] : by_topic) {
-      if (!evidence.covers(topic) || is_counted(topic)) continue;
+      if (!evidence.covers(topic)) continue;
       evidence.uncounted.push_back({"failed", topic, "", clients, std::nullopt});
       evidence.remarks.push_back(printable(fmt::format(
           "{}{} {}; if it is a producer of {}, it may have given up records that no count includes",

@@ -50,9 +50,10 @@ class UnsentWrites {
   void look(NodeIndex client, Instant started, const CannotConnect& cannot_connect);
   void add_doubts_to(run::Evidence& evidence) const;
   // The records that processes may have given up without sending them. `is_counted`: whether the
-  // test would notice that in a topic anyway.
-  void add_given_up_to(run::Evidence& evidence,
-                       const std::function<bool(const std::string& topic)>& is_counted) const;
+  // test would notice that for a topic and a client anyway.
+  void add_given_up_to(
+      run::Evidence& evidence,
+      const std::function<bool(const std::string& topic, history::ClientId)>& is_counted) const;
 
  private:
   using Periods = std::vector<history::Period>;

@@ -25,13 +25,15 @@ std::array<Work, 4> loops_of(const Work& work) {
 }
 
 // A test that counts acknowledgements or outputs notices records that were never sent.
-bool counts_records(const scenario::Expect& expect, const std::string& topic) {
+bool counts_records(const scenario::Expect& expect, const std::string& topic,
+                    const std::string& client) {
   const auto has_topic = [&topic](const scenario::Outputs& one) {
     return std::ranges::count(one.to, topic) > 0;
   };
-  const auto counts_acks = [&topic](const auto& limit) {
+  const auto counts_acks = [&](const auto& limit) {
     const scenario::CountName name = scenario::parse_count_name(limit.first).value();
-    return name.count->name == "acked" && (name.topic.empty() || name.topic == topic);
+    return name.count->name == "acked" && (name.topic.empty() || name.topic == topic) &&
+           (name.client.empty() || name.client == client);
   };
   return std::ranges::any_of(expect.outputs, has_topic) ||
          std::ranges::any_of(expect.at_least, counts_acks);
@@ -175,11 +177,12 @@ void WireFeed::add_gaps_to(run::Evidence& evidence, const scenario::Expect& expe
         "given up about {} records before it sent them",
         run::client_name(run_, writer.client), writer.topic, in_seconds(gaps.longest, 1),
         gaps.records)));
-    if (!counts_records(expect, writer.topic))
+    if (!counts_records(expect, writer.topic, run::client_name(run_, writer.client)))
       evidence.uncounted.push_back({"failed", writer.topic, "", {writer.client}, gaps.records});
   }
-  unsent_.add_given_up_to(evidence,
-                          [&](const std::string& topic) { return counts_records(expect, topic); });
+  unsent_.add_given_up_to(evidence, [&](const std::string& topic, history::ClientId client) {
+    return counts_records(expect, topic, run::client_name(run_, client));
+  });
 }
 
 // Acknowledgements to one producer hide the waits of another with the same client.id.

@@ -71,6 +71,16 @@ Offset end_of_copies(const checkers::PartitionState& partition) {
   return end;
 }
 
+std::vector<checkers::LogEntry> tail_of(const checkers::PartitionState& partition) {
+  std::vector<checkers::LogEntry> out;
+  if (const checkers::ReplicaState* leader = with_tail(partition)) {
+    const checkers::LogEntries& own = leader->entries;
+    for (std::size_t i = checkers::entries_below(own, partition.ghost_end); i < own.size(); ++i)
+      out.push_back(own[i]);
+  }
+  return out;
+}
+
 history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
                        PartitionRef ref, const SplitBatch& split) {
   using Kind = history::Stored::Kind;
@@ -116,12 +126,8 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
                                                   : Kind::kUndecided,
         log.stored);
   }
-  if (const checkers::ReplicaState* leader = with_tail(*partition)) {
-    const checkers::LogEntries& own = leader->entries;
-    for (std::size_t i = checkers::entries_below(own, partition->ghost_end); i < own.size(); ++i) {
-      add(own[i], Kind::kUndecided, log.stored);
-    }
-  }
+  for (const checkers::LogEntry& entry : tail_of(*partition))
+    add(entry, Kind::kUndecided, log.stored);
   for (const checkers::GhostCut& cut : partition->cuts) {
     const std::size_t first = log.dropped.size();
     for (const checkers::LogEntry& entry : cut.lost) {

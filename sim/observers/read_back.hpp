@@ -32,6 +32,8 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
                                                            const GroupCosts* costs,
                                                            const std::string& group);
 
+// The batches above the high watermark, in the log of the leader or of its best successor.
+[[nodiscard]] std::vector<checkers::LogEntry> tail_of(const checkers::PartitionState& partition);
 // Without a leader nothing says which log counts. What no replica holds is lost in any case.
 [[nodiscard]] Offset end_of_copies(const checkers::PartitionState& partition);
 

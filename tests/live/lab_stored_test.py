@@ -1,0 +1,107 @@
+"""Where a real producer's records are stored, and which of them are new."""
+
+import contextlib
+import sys
+import time
+
+import labs
+from lab_history_test import config, confluent_kafka
+from lab_kafka_python_test import kafka
+from labs import Lab, check, has, records, same
+from serving import PATIENCE_S, eventually
+
+
+def python_producer(lab, **more):
+    return kafka.KafkaProducer(bootstrap_servers=lab.bootstrap.split(','), client_id='shop', **more)
+
+
+def test_a_duplicate_above_the_high_watermark_counts():
+    with Lab() as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', acks=1))
+        lab.leader()
+        lab.fault({'pause': 'follower(orders-0)'})
+        for key in 'aab':
+            shop.produce('orders', str(time.time()), key)
+            same(shop.flush(PATIENCE_S), 0)
+        result = lab.judge(expect={'at most': {'duplicates': 0}}, unique='key', heal='none',
+                           within='1s')
+        has(result['counts'], duplicates=1)
+
+
+def test_another_clients_acks_do_not_show_what_a_producer_gave_up():
+    with Lab() as lab:
+        lab.client('probe').produce(records(1))
+        shop = confluent_kafka.Producer(config(lab, 'shop', message_timeout_ms=2000,
+                                               reconnect_backoff_max_ms=300))
+        for i in range(300):
+            shop.produce('orders', str(i))
+            shop.poll(0.04)
+            if i == 50:
+                shop.flush(PATIENCE_S)
+                lab.fault({'crash': 'brokers', 'for': '4s'})
+        shop.flush(PATIENCE_S)
+        for client, verdict in ('probe', 'inconclusive'), ('shop', 'pass'):
+            has(lab.judge(expect={'at most': {'failed of client shop': 0},
+                                  'at least': {f'acked of client {client}': 1}}), verdict=verdict)
+
+
+def test_a_request_that_reaches_the_re_created_topic_is_not_lost():
+    with Lab('--brokers', '1') as lab:
+        shop = lab.client()
+        shop.produce(records(1))
+        lab.fault({'latency': {'from': 'client(shop)', 'api': 'Produce', 'messages': 'request',
+                               'by': '3s'}})
+        broker = shop.write(records(1, first=1), acks=1)
+        time.sleep(0.2)
+        lab.fault({'delete topic': 'orders'})
+        lab.fault({'create topic': {'name': 'orders', 'replication.factor': 1}})
+        same(shop.outcome(broker), labs.NONE)
+        result = lab.judge()
+        has(result['counts'], acked=2, lost=0)
+        has(result, verdict='pass')
+
+
+def test_a_batch_that_kafka_python_splits_has_not_failed():
+    with Lab('--set', 'message.max.bytes=3000') as lab:
+        shop = python_producer(lab, linger_ms=100)
+        sent = [shop.send('orders', b'%03d' % i * 70, b'%d' % i) for i in range(40)]
+        eventually(lambda: all(one.is_done for one in sent), 'the results')
+        check(all(one.succeeded() for one in sent), 'a send has failed')
+        shop.close(1)
+        has(lab.judge()['counts'], acked=40, failed=0, stored_twice=0)
+
+
+def test_an_equal_record_after_a_slow_acknowledgement_is_new():
+    with Lab() as lab:
+        lab.fault({'latency': {'from': 'client(shop)', 'api': 'Produce', 'by': '100ms'}})
+        for _ in range(2):
+            shop = python_producer(lab, acks=1)
+            shop.send('orders', b'hello').get(PATIENCE_S)
+            shop.close(1)
+        for _ in range(2):
+            hand = lab.client('other')
+            hand.produce(records(1))
+            time.sleep(0.6)
+            hand.close()
+        has(lab.judge()['counts'], acked=4, stored_twice=0)
+
+
+def test_a_refused_standby_gets_no_transactions():
+    with Lab() as lab:
+        active, standby = (confluent_kafka.Producer(config(lab, name, transactional_id='t'))
+                           for name in ('active', 'standby'))
+        active.init_transactions(PATIENCE_S)
+        lab.fault({'error code': {'api': 'InitProducerId', 'from': 'client(standby)',
+                                  'error': 'COORDINATOR_LOAD_IN_PROGRESS'}})
+        with contextlib.suppress(confluent_kafka.KafkaException):
+            standby.init_transactions(2)
+        del standby
+        active.begin_transaction()
+        active.produce('orders', 'goods')
+        active.commit_transaction(PATIENCE_S)
+        has(lab.judge(expect={'at least': {'committed transactions of client active': 1}}),
+            as_expected=True)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
