@@ -5,6 +5,7 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iostream>
 
 #include "engine/base/printable.hpp"
@@ -43,21 +44,25 @@ Result<std::string> import_input(const std::string& path) {
 }
 
 Result<> import_files(const ImportVerb& verb, importer::Facts& facts) {
-  using Read = Result<> (*)(std::string_view, const std::string&, importer::Facts&);
-  const std::array<std::pair<const std::vector<std::string>*, Read>, 3> sources = {
-      {{&verb.described, importer::read_pasted},
-       {&verb.servers, importer::read_server_properties},
-       {&verb.clients, importer::read_client_properties}}};
-  for (const auto& [paths, read] : sources) {
-    for (const std::string& path : *paths) {
+  const auto each_file = [](const std::vector<std::string>& paths, const auto& read) -> Result<> {
+    for (const std::string& path : paths) {
       const std::string name = path == "-" ? "stdin" : path;
       const Result<std::string> text = import_input(path);
       if (!text) return Error{name + ": " + text.error().message};
-      if (const Result<> done = read(importer::without_json_log(text.value()), name, facts); !done)
-        return done;
+      if (Result<> done = read(importer::without_json_log(text.value()), name); !done) return done;
     }
-  }
-  return Ok{};
+    return Ok{};
+  };
+  std::vector<importer::ServerFile> servers;
+  const auto keep = [&servers](std::string text, const std::string& name) -> Result<> {
+    servers.push_back({name, std::move(text)});
+    return Ok{};
+  };
+  Result<> done = each_file(verb.described, std::bind_back(importer::read_pasted, std::ref(facts)));
+  if (done) done = each_file(verb.servers, keep);
+  if (done) done = importer::read_server_files(std::move(servers), facts);
+  if (!done) return done;
+  return each_file(verb.clients, std::bind_back(importer::read_client_properties, std::ref(facts)));
 }
 
 ExitCode write_imported(const importer::Imported& imported, const std::string& out) {

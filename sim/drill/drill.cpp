@@ -302,7 +302,7 @@ void note_brokers_without_rack(Drill& drill) {
 void note_weak_acks(Drill& drill) {
   std::set<std::int64_t> acks;
   for (const scenario::Client& client : drill.steady.clients)
-    acks.insert(scenario::config_number(client.config, "acks", -1));
+    acks.insert(scenario::config_number(scenario::producer_configs(client), "acks", -1));
   if (acks.contains(0))
     drill.notes.emplace_back(
         "records with acks=0 show as \"not stored\", not in \"lost\" or \"produce p99\"; "
@@ -365,7 +365,8 @@ void note_topics(Drill& drill, std::string_view note, std::vector<std::string> n
 void note_unread_topics(Drill& drill) {
   std::set<std::string> names;
   for (const scenario::Client& client : drill.steady.clients) {
-    if (scenario::config_number(client.config, "acks", -1) != -1) names.insert(client.topic);
+    if (scenario::config_number(scenario::producer_configs(client), "acks", -1) != -1)
+      names.insert(client.topic);
   }
   for (const scenario::Client& client : drill.steady.clients) {
     for (const std::string& read : client.group.empty() ? client.assign : client.topics) {

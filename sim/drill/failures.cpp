@@ -13,6 +13,7 @@
 #include "engine/group/coordinator.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/notices.hpp"
@@ -45,10 +46,11 @@ scenario::Fault fault_at(Duration at, std::vector<std::string> targets, Type typ
   return fault;
 }
 
-// Scenarios have no other way to say that a cluster has a quota.
-bool is_standing_quota(const scenario::Fault& fault) {
-  return fault.action.as<faults::SetQuota>() != nullptr && fault.at == Number::of(Duration{}) &&
-         !fault.every && !fault.when && fault.after.empty();
+// Scenarios have no other way to say that a cluster has a quota, or a group its own configs.
+bool is_standing(const scenario::Fault& fault) {
+  return (fault.action.as<faults::SetQuota>() != nullptr ||
+          fault.action.as<faults::ChangeGroupConfig>() != nullptr) &&
+         fault.at == Number::of(Duration{}) && !fault.every && !fault.when && fault.after.empty();
 }
 
 std::string broker_target(std::int64_t broker) { return fmt::format("broker({})", broker); }
@@ -416,13 +418,13 @@ class FailureList {
 
 scenario::Model steady_model(const scenario::Model& model, std::uint64_t seed,
                              std::vector<std::string>& notes) {
-  const auto is_failure = [](const scenario::Fault& fault) { return !is_standing_quota(fault); };
+  const auto is_failure = [](const scenario::Fault& fault) { return !is_standing(fault); };
   scenario::Model faultless = model;
   const bool had_failures = std::erase_if(faultless.faults, is_failure) > 0;
   for (std::string& notice : scenario::notices(faultless)) notes.push_back(std::move(notice));
   if (had_failures) notes.emplace_back("the scenario's own faults are left out");
   if (!faultless.faults.empty())
-    notes.emplace_back("quotas that are set at 0 s apply in every run");
+    notes.emplace_back("quotas and group configs that are set at 0 s apply in every run");
   const scenario::Plan plan = scenario::resolve(model, seed);
   scenario::Model out = plan.model;
   out.schema.clear();

@@ -42,28 +42,24 @@ Entries camel_case_configs(const YamlTree& tree, const std::string& root) {
   return out;
 }
 
-bool has_role_sections(const YamlTree& tree, const std::string& root, const Facts& facts) {
+bool has_role_sections(const YamlTree& tree, const std::string& root) {
   constexpr std::array kKeys = {"replicaCount", "controllerOnly", "extraConfig", "extraConfigYaml",
                                 "overrideConfiguration"};
   const auto is_of_chart = [&](const auto& leaf) {
-    return !facts.pools.empty() ||
-           std::ranges::contains(kKeys, leaf.first.substr(0, leaf.first.find('/')));
+    return std::ranges::contains(kKeys, leaf.first.substr(0, leaf.first.find('/')));
   };
   return std::ranges::any_of(tree.below(root + "/controller"), is_of_chart) ||
          std::ranges::any_of(tree.below(root + "/broker"), is_of_chart);
 }
 
-// Later values override those of an earlier file, as with helm -f.
-NodePool chart_pool(NodePool pool, YamlTree& tree, const std::string& section, const Facts& facts) {
-  const auto earlier = std::ranges::find(facts.pools, pool.name, &NodePool::name);
-  if (earlier != facts.pools.end()) pool = *earlier;
+NodePool chart_pool(NodePool pool, YamlTree& tree, const std::string& section) {
   pool.replicas = tree.number(section + "/replicaCount", pool.replicas);
   pool.first_id =
       tree.number(section + "/minId", tree.number(section + "/minBrokerId", pool.first_id));
   if (const std::string only = tree.text(section + "/controllerOnly");
       !only.empty() && pool.controller)
     pool.broker = only != "true";
-  if (!pool.config) pool.config.emplace();
+  pool.config.emplace();
   return pool;
 }
 
@@ -77,25 +73,44 @@ void use_zookeeper_of(YamlTree& tree, const std::string& root, Facts& facts) {
   if (kraft == "false" || (kraft.empty() && servers > 0)) facts.use_zookeeper(servers);
 }
 
+bool is_older_chart(const YamlTree& tree, const std::string& root) {
+  const auto has = [&](const char* path) { return !tree.text(root + path).empty(); };
+  return !has_role_sections(tree, root) && has("/replicaCount") &&
+         (!camel_case_configs(tree, root).empty() || has("/zookeeper/enabled") ||
+          has("/kraft/enabled") || has("/provisioning/enabled"));
+}
+
 }  // namespace
 
-std::optional<Deployment> bitnami_in(const Entries& leaves, const std::string& root, YamlTree& tree,
-                                     Facts& facts) {
-  const auto has = [&](const char* path) { return !tree.text(root + path).empty(); };
-  const bool sections = has_role_sections(tree, root, facts);
+ChartMatch match_chart(const YamlTree& tree, const std::string& root) {
+  constexpr std::array kKeys = {
+      "controller",  "broker",          "provisioning",         "replicaCount",
+      "zookeeper",   "kraft",           "externalZookeeper",    "extraEnvVars",
+      "extraConfig", "extraConfigYaml", "overrideConfiguration"};
+  if (has_role_sections(tree, root) || is_older_chart(tree, root) ||
+      !tree.below(root + "/provisioning/topics").empty())
+    return ChartMatch::kSure;
+  const auto is_of_chart = [&](const auto& leaf) {
+    return std::ranges::contains(kKeys, leaf.first.substr(0, leaf.first.find('/')));
+  };
+  return std::ranges::any_of(tree.below(root), is_of_chart) ||
+                 !camel_case_configs(tree, root).empty()
+             ? ChartMatch::kSomeKey
+             : ChartMatch::kNone;
+}
+
+Result<Deployment> read_chart(const Entries& values, Facts& facts) {
+  const std::string root = "0";
+  YamlTree tree(values);
   Deployment out{camel_case_configs(tree, root), {}};
-  const bool older = !sections && has("/replicaCount") &&
-                     (!out.of_all.empty() || has("/zookeeper/enabled") || has("/kraft/enabled") ||
-                      has("/provisioning/enabled"));
-  if (!sections && !older && tree.below(root + "/provisioning/topics").empty()) return std::nullopt;
   facts.notes.add(Notes::Kind::kAssumed,
                   "configs that the values do not set have Kafka's defaults, not the chart's");
   add_provisioned(tree, root + "/provisioning", facts);
   use_zookeeper_of(tree, root, facts);
   Entries of_controllers, of_brokers;
-  for (const live::PropertyLine& leaf : leaves) {
+  for (const live::PropertyLine& leaf : values) {
     const auto is_in = [&](const char* section) { return leaf.name.starts_with(root + section); };
-    if (!is_in("/") || is_in("/provisioning/") || is_in("/zookeeper/")) continue;
+    if (is_in("/provisioning/") || is_in("/zookeeper/")) continue;
     if (leaf.name.ends_with("/existingConfigmap") && !leaf.value.empty())
       facts.notes.add(Notes::Kind::kLeftOut, "existingConfigmap, unless you import it, too");
     (is_in("/controller/") ? of_controllers
@@ -103,17 +118,17 @@ std::optional<Deployment> bitnami_in(const Entries& leaves, const std::string& r
                            : out.of_all)
         .push_back(leaf);
   }
-  if (older) {
+  if (is_older_chart(tree, root)) {
     const bool both = tree.text(root + "/kraft/enabled") == "true";
-    out.pools.emplace_back(chart_pool({"kafka", true, both}, tree, root, facts), Entries{});
+    out.pools.emplace_back(chart_pool({"kafka", true, both}, tree, root), Entries{});
+  } else if (has_role_sections(tree, root)) {
+    out.pools.emplace_back(chart_pool({"controller", true, true, 3}, tree, root + "/controller"),
+                           std::move(of_controllers));
+    if (tree.text(root + "/kraft/enabled") == "false") out.pools.back().first.replicas = 0;
+    out.pools.emplace_back(chart_pool({"broker", true, false, 0, 100}, tree, root + "/broker"),
+                           std::move(of_brokers));
   }
-  if (!sections) return out;
-  out.pools.emplace_back(
-      chart_pool({"controller", true, true, 3}, tree, root + "/controller", facts),
-      std::move(of_controllers));
-  if (tree.text(root + "/kraft/enabled") == "false") out.pools.back().first.replicas = 0;
-  out.pools.emplace_back(chart_pool({"broker", true, false, 0, 100}, tree, root + "/broker", facts),
-                         std::move(of_brokers));
+  if (tree.problem) return *tree.problem;
   return out;
 }
 

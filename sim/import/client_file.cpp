@@ -117,20 +117,22 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
   const std::vector<SourceDocument> documents = documents_in(text);
   const bool yaml = std::ranges::any_of(documents, is_nested);
   Entries out;
+  std::vector<Entries> of_profiles;
   for (const SourceDocument& document : documents) {
     const Result<Entries> read =
         yaml ? nested_entries(document) : Result<Entries>(flat_entries(document.text));
     if (!read) return read.error();
-    if (!out.empty() && std::ranges::any_of(read.value(), selects_profile)) {
-      notes.add(
-          Notes::Kind::kLeftOut,
-          "documents for Spring profiles; to import one, remove the line that names its profile");
-    } else {
-      for (const Entries& entries : {read.value(), flat_entries(yaml ? document.variables : "")}) {
-        for (const auto& entry : entries) out.push_back({entry.name, unquoted(entry.value)});
-      }
+    Entries& to =
+        std::ranges::any_of(read.value(), selects_profile) ? of_profiles.emplace_back() : out;
+    for (const Entries& entries : {read.value(), flat_entries(yaml ? document.variables : "")}) {
+      for (const auto& entry : entries) to.push_back({entry.name, unquoted(entry.value)});
     }
   }
+  if (of_profiles.empty()) return out;
+  if (out.empty() && of_profiles.size() == 1) return of_profiles.front();
+  constexpr std::string_view kHow = "to import one, remove the line that names its profile";
+  if (out.empty()) return Error{fmt::format("1: all documents are for Spring profiles; {}", kHow)};
+  notes.add(Notes::Kind::kLeftOut, fmt::format("documents for Spring profiles; {}", kHow));
   return out;
 }
 

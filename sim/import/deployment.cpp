@@ -1,7 +1,9 @@
 #include "sim/import/deployment.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "sim/import/client_file.hpp"
 #include "sim/import/configs.hpp"
@@ -42,7 +44,63 @@ std::vector<std::string> roots_of_values(const Resources& resources) {
   return out;
 }
 
+// The documents of a file without resources count as one.
+YamlTree tree_of(Entries leaves, const Resources& resources) {
+  for (live::PropertyLine& leaf : leaves) {
+    if (resources.empty()) leaf.name.replace(0, leaf.name.find('/'), "0");
+  }
+  return YamlTree(leaves);
+}
+
+// The values of each document, below "0". They may be part of those of another chart.
+std::vector<Entries> chart_values_in(std::string_view text, ChartMatch least) {
+  const Result<Entries> leaves = leaves_in(text);
+  if (!leaves) return {};
+  const Resources resources = resources_in(leaves.value());
+  if (std::ranges::contains(resources, "Kafka", &Resources::value_type::second)) return {};
+  const YamlTree tree = tree_of(leaves.value(), resources);
+  std::vector<Entries> out;
+  for (std::string root : roots_of_values(resources)) {
+    if (match_chart(tree, root + "/kafka") > match_chart(tree, root)) root += "/kafka";
+    if (match_chart(tree, root) < least) continue;
+    std::optional<std::string> last;
+    for (const live::PropertyLine& leaf : leaves.value()) {
+      const std::string document = leaf.name.substr(0, leaf.name.find('/'));
+      const std::string own = resources.empty() ? document + root.substr(1) : root;
+      if (!leaf.name.starts_with(own + '/')) continue;
+      if (std::exchange(last, document) != document) out.emplace_back();
+      out.back().push_back(leaf);
+      out.back().back().name.replace(0, own.size(), "0");
+    }
+  }
+  return out;
+}
+
+// The path of the outermost list that holds the leaf, or else its own.
+std::string_view replaced_by(std::string_view leaf) {
+  for (std::size_t at = leaf.find('/'); at != kNowhere; at = leaf.find('/', at + 1)) {
+    if (to_index(leaf.substr(at + 1, leaf.find('/', at + 1) - at - 1))) return leaf.substr(0, at);
+  }
+  return leaf;
+}
+
 }  // namespace
+
+bool has_chart_values(std::string_view text) {
+  return !chart_values_in(text, ChartMatch::kSure).empty();
+}
+
+bool add_chart_values(std::string_view text, Entries& values) {
+  const std::vector<Entries> documents = chart_values_in(text, ChartMatch::kSomeKey);
+  for (const Entries& later : documents) {
+    std::set<std::string_view> replaced;
+    for (const live::PropertyLine& leaf : later) replaced.insert(replaced_by(leaf.name));
+    std::erase_if(values,
+                  [&](const auto& leaf) { return replaced.contains(replaced_by(leaf.name)); });
+    values.append_range(later);
+  }
+  return !documents.empty();
+}
 
 void declare_topic(const std::string& name, std::int32_t partitions, std::int32_t factor,
                    const Properties& config, Facts& facts) {
@@ -71,21 +129,10 @@ Result<std::optional<Deployment>> read_deployment(std::string_view text, Facts& 
   // Read as lines, the configs of its topics would become those of the brokers.
   if (!read && text.contains("kind: Kafka")) return Error{"line " + read.error().message};
   if (!read) return std::optional<Deployment>();
-  Entries leaves = read.value();
-  Resources resources = resources_in(leaves);
-  const std::vector<std::string> roots = roots_of_values(resources);
-  // Documents of values add to one another.
-  for (live::PropertyLine& leaf : leaves) {
-    if (resources.empty()) leaf.name.replace(0, leaf.name.find('/'), "0");
-  }
-  YamlTree tree(leaves);
+  Resources resources = resources_in(read.value());
+  YamlTree tree = tree_of(read.value(), resources);
   if (resources.empty() && !tree.below("0/spec/kafka").empty()) resources = {{"0", "Kafka"}};
   std::optional<Deployment> out = strimzi_in(resources, tree, facts);
-  for (const std::string& root : roots) {
-    for (const char* part : {"", "/kafka"}) {
-      if (!out) out = bitnami_in(leaves, root + part, tree, facts);
-    }
-  }
   if (tree.problem) return *tree.problem;
   return out;
 }

@@ -19,9 +19,17 @@ struct Deployment {
   std::vector<std::pair<NodePool, Entries>> pools;
 };
 
-// Empty for any other text. Its topics and ZooKeeper servers go to `facts` at once.
+// The resources of Strimzi or Confluent; empty for any other text.
+// Its topics and ZooKeeper servers go to `facts` at once.
 [[nodiscard]] Result<std::optional<Deployment>> read_deployment(std::string_view text,
                                                                 Facts& facts);
+
+// Whether the text alone shows that it has the values of Bitnami's chart.
+[[nodiscard]] bool has_chart_values(std::string_view text);
+// Merges the text's values into `values`, as helm -f does. False: it has no key of the chart.
+[[nodiscard]] bool add_chart_values(std::string_view text, Entries& values);
+// Its topics and ZooKeeper servers go to `facts` at once.
+[[nodiscard]] Result<Deployment> read_chart(const Entries& values, Facts& facts);
 
 // ---- for the readers of each form ---------------------------------------------------------------
 
@@ -30,9 +38,9 @@ using Resources = std::vector<std::pair<std::string, std::string>>;
 
 [[nodiscard]] std::optional<Deployment> strimzi_in(const Resources& resources, YamlTree& tree,
                                                    Facts& facts);
-// `root`: the values of the chart, which may be part of another.
-[[nodiscard]] std::optional<Deployment> bitnami_in(const Entries& leaves, const std::string& root,
-                                                   YamlTree& tree, Facts& facts);
+// How sure it is that the values of the chart are below `root`.
+enum class ChartMatch : std::uint8_t { kNone, kSomeKey, kSure };
+[[nodiscard]] ChartMatch match_chart(const YamlTree& tree, const std::string& root);
 // A description of the topic knows its partitions and replicas better.
 void declare_topic(const std::string& name, std::int32_t partitions, std::int32_t factor,
                    const Properties& config, Facts& facts);

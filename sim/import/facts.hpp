@@ -65,6 +65,7 @@ struct GroupFacts {
   std::map<std::string, std::string> owners = {};  // members, by "topic partition"
   std::string rack = {};                           // client.rack
   std::vector<std::string> files = {};             // of its client properties
+  Properties at_coordinator = {};                  // its dynamic group configs
 };
 
 // How a scenario differs from the cluster, or may differ.

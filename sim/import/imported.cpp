@@ -7,12 +7,14 @@
 
 #include "engine/config/value_text.hpp"
 #include "sim/import/clients.hpp"
+#include "sim/import/configs.hpp"
 #include "sim/import/node_pools.hpp"
 #include "sim/import/properties.hpp"
 #include "sim/import/rates.hpp"
 #include "sim/import/servers.hpp"
 #include "sim/import/topics.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::importer {
@@ -84,6 +86,25 @@ std::string summary_of(const scenario::Model& model) {
                      model.cluster.brokers.value(), model.topics.size(), partitions, groups);
 }
 
+// A scenario has no other place for them than a fault at its start.
+void add_group_configs(Facts& facts, scenario::Model& model) {
+  for (const auto& [id, group] : facts.groups) {
+    if (group.at_coordinator.empty()) continue;
+    if (!std::ranges::contains(model.clients, id, &scenario::Client::group)) {
+      facts.notes.add(Notes::Kind::kLeftOut, "the group configs of", id);
+      continue;
+    }
+    scenario::faults::ChangeGroupConfig change;
+    change.group = id;
+    change.config = config_map(group.at_coordinator);
+    scenario::Fault& fault = model.faults.emplace_back();
+    fault.at = scenario::Number::of(Duration{});
+    fault.action = scenario::Action(change);
+    facts.notes.add(Notes::Kind::kMapped, "group configs become a \"change group config\" at 0s",
+                    id);
+  }
+}
+
 }  // namespace
 
 Result<Imported> imported(Facts facts, const ImportOptions& options) {
@@ -123,6 +144,7 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
     model.story += " For clients on librdkafka, request.timeout.ms stands for socket.timeout.ms.";
   model.topics = scenario_topics(facts);
   model.clients = scenario_clients(facts);
+  add_group_configs(facts, model);
   keep_sizes_under_compression(facts, model);
   set_rates(facts, options.rate_max, model);
   facts.notes.add(Notes::Kind::kAssumed,

@@ -140,6 +140,10 @@ Result<> add_server(Properties given, const std::string& file, Facts& facts) {
   const Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
   for (const auto& [name, value] : usable) facts.in_broker_files.insert(name);
   override_configs(id ? *facts.brokers[*id].config : facts.server_config, usable, facts.notes);
+  // A file without an id is that of every broker.
+  for (auto& [other, broker] : facts.brokers) {
+    if (!id && broker.config) override_configs(*broker.config, usable, facts.notes);
+  }
   return Ok{};
 }
 
@@ -164,8 +168,7 @@ Result<> add_deployment(const Deployment& deployment, const std::string& file, F
       override_configs(*pool.config, usable_configs(ConfigKind::kServer, own.value(), facts.notes),
                        facts.notes);
     if (std::erase_if(facts.pools,
-                      [&name = pool.name](const NodePool& one) { return one.name == name; }) > 0 &&
-        !pool.config)
+                      [&name = pool.name](const NodePool& one) { return one.name == name; }) > 0)
       facts.notes.add(Notes::Kind::kAssumed, "the last declaration holds of", pool.name);
     facts.pools.push_back(std::move(pool));
   }
@@ -294,8 +297,9 @@ void apply_dynamic_configs(Facts& facts) {
   }
 }
 
-Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  std::string plain = without_markup(text, file, facts.notes);
+namespace {
+
+Result<> read_server_file(std::string plain, const std::string& file, Facts& facts) {
   const Result<std::optional<Deployment>> deployment = read_deployment(plain, facts);
   if (!deployment) return Error{file + ": " + deployment.error().message};
   if (deployment.value()) return add_deployment(*deployment.value(), file, facts);
@@ -322,6 +326,30 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
     if (entries.empty()) continue;
     if (Result<> added = add_server(properties_in(entries, facts.notes), file, facts); !added)
       return added;
+  }
+  return Ok{};
+}
+
+}  // namespace
+
+Result<> read_server_files(std::vector<ServerFile> files, Facts& facts) {
+  for (ServerFile& file : files) file.text = without_markup(file.text, file.name, facts.notes);
+  const bool has_chart = std::ranges::any_of(files, &has_chart_values, &ServerFile::text);
+  Entries values;
+  std::set<const ServerFile*> of_chart;
+  for (const ServerFile& file : files) {
+    if (has_chart && add_chart_values(file.text, values)) of_chart.insert(&file);
+  }
+  for (const ServerFile& file : files) {
+    Result<> added = Ok{};
+    if (of_chart.erase(&file) == 0) {
+      added = read_server_file(file.text, file.name, facts);
+    } else if (of_chart.empty()) {
+      const Result<Deployment> chart = read_chart(values, facts);
+      if (!chart) return Error{file.name + ": " + chart.error().message};
+      added = add_deployment(chart.value(), file.name, facts);
+    }
+    if (!added) return added;
   }
   return Ok{};
 }

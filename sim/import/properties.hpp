@@ -9,9 +9,11 @@
 
 namespace logarium::importer {
 
-// Error: the file has no config of a server, or a wrong id.
-[[nodiscard]] Result<> read_server_properties(std::string_view text, const std::string& file,
-                                              Facts& facts);
+struct ServerFile {
+  std::string name, text;
+};
+// Later files override earlier ones. Error: a file has no config of a server, or a wrong id.
+[[nodiscard]] Result<> read_server_files(std::vector<ServerFile> files, Facts& facts);
 // Takes zookeeper.connect out of a broker's configs. A broker with process.roles ignores it.
 void take_zookeeper(Properties& given, Facts& facts);
 // The file is for producers or consumers if it has configs of only that kind, and else for both.

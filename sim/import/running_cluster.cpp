@@ -247,21 +247,23 @@ class ClusterReader {
 
   // ---- configs ----------------------------------------------------------------------------------
 
-  static constexpr std::int8_t kTopicResource = 2, kBrokerResource = 4;
+  static constexpr std::int8_t kTopicResource = 2, kBrokerResource = 4, kGroupResource = 32;
   static constexpr std::int8_t kFromTopic = 1, kFromBroker = 2, kFromAllBrokers = 3,
-                               kFromDefault = 5;  // sources of a value
+                               kFromDefault = 5, kFromGroup = 8;  // sources of a value
 
   void add_dynamic(Properties& to, const std::string& name, const std::string& value) {
     to.merge(usable_configs(scenario::ConfigKind::kServer, {{name, value}}, facts_.notes));
   }
 
-  // The values that a topic has from the brokers' configs.
+  // The values that a topic or group has from the brokers' configs.
   enum class Inherited : std::uint8_t { kKept, kDropped };
   // By resource, without defaults.
   std::map<std::string, Properties> describe(std::int8_t type,
                                              const std::vector<std::string>& names,
                                              std::optional<NodeId> broker, Inherited inherited) {
-    const char* what = type == kTopicResource ? "configs of topics" : "configs of brokers";
+    const char* what = type == kTopicResource   ? "configs of topics"
+                       : type == kGroupResource ? "configs of groups"
+                                                : "configs of brokers";
     auto request = std::make_shared<protocol::DescribeConfigsRequest>();
     for (const std::string& name : names) request->resources.push_back({type, name, std::nullopt});
     const auto answer = Step(target_).admin.ask(std::move(request), broker);
@@ -279,7 +281,8 @@ class ClusterReader {
       Properties& configs = out[result.resource_name];
       for (const auto& config : result.configs) {
         if (config.is_default || config.config_source == kFromDefault) continue;
-        if (inherited == Inherited::kDropped && config.config_source > kFromTopic) continue;
+        const bool own = config.config_source <= kFromTopic || config.config_source == kFromGroup;
+        if (inherited == Inherited::kDropped && !own) continue;
         if (config.is_sensitive || !config.value) continue;
         configs[config.name] = *config.value;
         if (broker && config.config_source == kFromBroker)
@@ -305,6 +308,8 @@ class ClusterReader {
         given.erase(known);
       facts_.brokers[id].config =
           usable_configs(scenario::ConfigKind::kServer, given, facts_.notes);
+      for (const auto& [name, value] : *facts_.brokers[id].config)
+        facts_.in_broker_files.insert(name);
     }
     std::vector<std::string> names;
     for (const auto& [name, topic] : facts_.topics) names.push_back(name);
@@ -354,6 +359,11 @@ class ClusterReader {
     GroupFacts& group = facts_.groups[id];
     set_assignor(group, classic ? GroupProtocol::kClassic : GroupProtocol::kConsumer,
                  described.protocol_data, facts_.notes);
+    if (!classic) {
+      const Properties given =
+          describe(kGroupResource, {id}, std::nullopt, Inherited::kDropped)[id];
+      group.at_coordinator = usable_configs(scenario::ConfigKind::kGroup, given, facts_.notes);
+    }
     for (const auto& member : described.members) {
       group.members.insert(member.member_id);
       (member.group_instance_id ? group.has_static : group.has_dynamic) = true;

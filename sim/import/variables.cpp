@@ -1,5 +1,8 @@
 #include "sim/import/variables.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -57,6 +60,11 @@ Assignments assignments_in(std::string_view line) {
   for (std::size_t at = 0; (at = plain.find("--override=", at)) != kNowhere;)
     plain[plain.find('=', at)] = ' ';
   const std::vector<std::string> words = shell_words(plain);
+  // A Dockerfile's "ENV NAME VALUE", whose value is the rest of the line.
+  if (words.size() > 2 && words[0] == "ENV" && variable_at_start(words[1]) == words[1]) {
+    out.variables[words[1]] = fmt::format("{}", fmt::join(words.begin() + 2, words.end(), " "));
+    return out;
+  }
   for (std::string_view word : words) {
     if (word == "echo" || word == "printf") break;
     const bool first = word.data() == words.front().data();

@@ -327,6 +327,36 @@ def dynamic_configs_override_a_file():
         eventually(are_dynamic, 'the dynamic configs')
 
 
+def a_groups_configs_hold_in_the_drill():
+    with Lab('--topic', 'orders') as lab, tempfile.TemporaryDirectory() as name:
+        resource = {'ResourceType': 32, 'ResourceName': 'billing',
+                    'Configs': [{'Name': 'consumer.session.timeout.ms', 'Value': '59000'}]}
+        lab.client().ask(1, 'IncrementalAlterConfigs', 0, Resources=[resource])
+        file = pathlib.Path(name) / 'cluster.json'
+
+        def has_the_group():
+            scenario, _, text = imported('--bootstrap-server', lab.bootstrap, '--observe', '0s')
+            file.write_text(text)
+            return 'faults' in scenario
+
+        member = 'consume', 'orders', '--group', 'billing', '--set', 'group.protocol=consumer'
+        with client(lab.bootstrap, *member), client(lab.bootstrap, *member):
+            eventually(has_the_group, 'the configs of the group')
+        report = run('drill', file, '--only', 'consumer', '--for', '90s', '--no-advice').stdout
+        check(re.search(r' 5[4-9]\.\d s', report), report)
+
+
+def a_controllers_file_has_all_its_configs():
+    session = 'broker.session.timeout.ms'
+    with Lab('--set', f'{session}=5000') as lab, tempfile.TemporaryDirectory() as name:
+        file = pathlib.Path(name) / 'controller.properties'
+        file.write_text('process.roles=controller\nleader.imbalance.check.interval.seconds=100\n')
+        for files, timeout in ((), 5000), (('--server-properties', file), None):
+            scenario, notes, _ = imported('--bootstrap-server', lab.bootstrap, '--observe', '0s',
+                                          *files)
+            check(scenario['cluster']['config'].get(session) == timeout, notes)
+
+
 def a_cluster_that_does_not_respond_gives_no_scenario():
     with socket.socket() as deaf:
         deaf.bind(('127.0.0.1', 0))
@@ -347,6 +377,8 @@ if __name__ == '__main__':
                 a_secured_cluster_is_imported_without_its_secrets,
                 a_cluster_on_zookeeper_keeps_its_mode,
                 a_hot_partition_keeps_its_share,
+                a_groups_configs_hold_in_the_drill,
+                a_controllers_file_has_all_its_configs,
                 the_size_is_that_of_new_records,
                 topics_are_deleted_during_the_observation,
                 client_quotas_are_listed_as_left_out,

@@ -171,6 +171,13 @@ provisioning:
             self.assertEqual((cluster['brokers'], cluster['controller ids']), (4, [0, 1, 2]))
             self.assertEqual(cluster['config'], {**SHARED, 'broker.session.timeout.ms': 18000})
 
+    def test_later_values_apply_to_earlier_topics_and_replace_texts_and_lists(self):
+        later = ('provisioning: {replicationFactor: 2}\nbroker:\n  extraEnvVars:\n'
+                 '    - {name: OTHER, value: "1"}\ncontroller: {extraConfig: "num.partitions=2"}\n')
+        scenario = self.imported(ORDERS.format(100, 101, 102), servers=[self.VALUES, later])
+        self.assertEqual(scenario['topics'][0]['replication.factor'], 2)
+        self.assertEqual(scenario['cluster']['config'], {'min.insync.replicas': 2})
+
     def test_an_older_chart_has_one_section(self):
         old = 'replicaCount: 5\noffsetsTopicReplicationFactor: 1\n'
         cluster = self.cluster(old + 'zookeeper: {enabled: true}\n')
@@ -184,6 +191,24 @@ provisioning:
 
     def test_controllers_are_brokers_by_default(self):
         self.assertEqual(self.cluster('controller: {replicaCount: 3}')['roles'], 'combined')
+
+
+class Overrides(Case):
+    def test_a_later_file_without_an_id_overrides_every_broker(self):
+        own, shared = 'node.id=1\nmin.insync.replicas=2\n', 'KAFKA_MIN_INSYNC_REPLICAS=3\n'
+        self.assertEqual(self.cluster(own, shared)['config'], {'min.insync.replicas': 3})
+        self.assertIn('the last one holds: min.insync.replicas', self.notes)
+
+    def test_a_dockerfile_may_leave_out_the_equals_sign(self):
+        text = 'FROM kafka\nENV KAFKA_NUM_IO_THREADS=8\nENV KAFKA_MIN_INSYNC_REPLICAS 2\n'
+        self.assertEqual(self.cluster(text)['config']['min.insync.replicas'], 2)
+
+    def test_a_spring_profile_is_left_out_wherever_it_stands(self):
+        dev = 'spring:\n  config.activate.on-profile: dev\n  kafka.producer.acks: 0\n'
+        base = 'spring:\n  kafka.producer.retries: 5\n'
+        for texts, acks in ((dev, base), None), ((base, dev), None), ((dev,), 0):
+            scenario = self.imported(ORDERS.format(0, 1, 2), clients=[documents(*texts)])
+            self.assertEqual(scenario['clients'][0]['producer']['config'].get('acks'), acks)
 
 
 class OtherYaml(Case):
