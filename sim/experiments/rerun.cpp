@@ -65,7 +65,7 @@ std::string other_faults(const Outcome& before, const Outcome& after) {
 
 std::map<std::size_t, FaultChange> fault_changes(const Outcome& before, const Outcome& after) {
   using Firing = AppliedFault::Firing;
-  const auto close = [](Instant a, Instant b) { return std::max(a - b, b - a) <= kWaitNoise; };
+  const auto close = [](Duration a, Duration b) { return std::max(a - b, b - a) <= kWaitNoise; };
   std::map<std::size_t, FaultChange> out;
   for (const auto& [origin, fault] : before.applied_faults) {
     const auto other = after.applied_faults.find(origin);

@@ -38,6 +38,14 @@ class Drill(Case):
         self.assertEqual((worst['partitions'], worst['unended']), (4, []))
         self.assertIn('"produce p99" lacks that wait', report('broker', '--no-advice', **scenario))
 
+    def test_a_copier_with_acks_1_gets_the_note(self):
+        for acks in 1, 'all':
+            stage = copier(guarantee='at least once', **{
+                'from': 't', 'producer config': {'acks': acks}})
+            text = report('consumer', '--no-advice', topics=[TWO, {'name': 'out'}],
+                          clients=[KEYED, stage])
+            self.assertEqual('with acks=1' in text, acks == 1)
+
     def test_a_wait_without_an_end_is_marked(self):
         """The only replica of the transaction log forgets a transaction."""
         config = {'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1}
