@@ -348,7 +348,8 @@ def a_groups_configs_hold_in_the_drill():
 
 def a_controllers_file_has_all_its_configs():
     session = 'broker.session.timeout.ms'
-    with Lab('--set', f'{session}=5000') as lab, tempfile.TemporaryDirectory() as name:
+    options = '--topic', 'orders', '--set', f'{session}=5000'
+    with Lab(*options) as lab, tempfile.TemporaryDirectory() as name:
         file = pathlib.Path(name) / 'controller.properties'
         file.write_text('process.roles=controller\nleader.imbalance.check.interval.seconds=100\n')
         for files, timeout in ((), 5000), (('--server-properties', file), None):

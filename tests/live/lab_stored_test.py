@@ -24,7 +24,7 @@ def test_a_duplicate_above_the_high_watermark_counts():
             shop.produce('orders', str(time.time()), key)
             same(shop.flush(PATIENCE_S), 0)
         result = lab.judge(expect={'at most': {'duplicates': 0}}, unique='key', heal='none',
-                           within='1s')
+                           quiesce='1s')
         has(result['counts'], duplicates=1)
 
 
@@ -35,7 +35,8 @@ def test_another_clients_acks_do_not_show_what_a_producer_gave_up():
                                                reconnect_backoff_max_ms=300))
         for i in range(300):
             shop.produce('orders', str(i))
-            shop.poll(0.04)
+            shop.poll(0)
+            time.sleep(0.04)
             if i == 50:
                 shop.flush(PATIENCE_S)
                 lab.fault({'crash': 'brokers', 'for': '4s'})
@@ -46,7 +47,7 @@ def test_another_clients_acks_do_not_show_what_a_producer_gave_up():
 
 
 def test_a_request_that_reaches_the_re_created_topic_is_not_lost():
-    with Lab('--brokers', '1') as lab:
+    with Lab('--topic', 'orders', '--brokers', '1') as lab:
         shop = lab.client()
         shop.produce(records(1))
         lab.fault({'latency': {'from': 'client(shop)', 'api': 'Produce', 'messages': 'request',
@@ -62,7 +63,7 @@ def test_a_request_that_reaches_the_re_created_topic_is_not_lost():
 
 
 def test_a_batch_that_kafka_python_splits_has_not_failed():
-    with Lab('--set', 'message.max.bytes=3000') as lab:
+    with Lab('--topic', 'orders', '--set', 'message.max.bytes=3000') as lab:
         shop = python_producer(lab, linger_ms=100)
         sent = [shop.send('orders', b'%03d' % i * 70, b'%d' % i) for i in range(40)]
         eventually(lambda: all(one.is_done for one in sent), 'the results')

@@ -88,11 +88,13 @@ class Coverage(unittest.TestCase):
         faults = [{"at": "1s", "move leader": "orders-0"},
                   {"at": "1s", "delete records": {"partition": "orders-0", "before": 99999}},
                   {"at": "2s", "add partitions": {"topic": "orders", "partitions": 2}}]
-        for at, rate in (2400, "1MiB/s"), (2900, "1MiB/s"), (3400, "2MiB/s"):
+        for at, rate in (2400, "100B/s"), (2900, "100B/s"), (3400, "200B/s"):
             faults += [{"at": f"{at}ms", "set quota": {"client.id": "<default>",
                                                       "producer_byte_rate": rate}},
                        {"at": f"{at + 200}ms", "throttle replication": {"topic": "orders",
                                                                           "limit": rate}}]
+        # Its catch-up reaches the throttle.
+        faults.append({"at": "1s", "for": "2s", "crash": "broker(3)"})
         self.write(OUTAGE | {"faults": faults})
         done = subprocess.run([PROGRAM, "sweep", "outage.json", "--seeds", "1..1", "--coverage",
                                "--json"], cwd=self.folder, capture_output=True, check=False)

@@ -151,13 +151,13 @@ class ExpiredTransactionalIds(Case):
 
 
 class RequestQuota(Case):
-    def test_a_fraction_lies_between_its_neighbours(self):
-        def requests(share):
+    def test_half_a_percent_allows_50_requests_a_second(self):
+        def throttled(share, rate):
             quota = {'at': '0s', 'set quota': {'client.id': 'w-1', 'request_percentage': share}}
-            writer = producer(name='w', rate='200/s', config={'linger.ms': 0})
-            return chaos(45, quota, clients=[writer])['counts']['throttled responses']
-        self.assertEqual(requests(0.5), requests('0.500'))
-        self.assertNotIn(requests(0.5), (0, requests(1)))
+            writer = producer(name='w', rate=f'{rate}/s', config={'linger.ms': 0})
+            return chaos(30, quota, clients=[writer])['counts']['throttled responses'] > 0
+        self.assertEqual([throttled(0.5, 45), throttled(0.5, 60), throttled('0.7', 60)],
+                         [False, True, False])
 
     def test_a_consumer_that_stays_over_it_gets_records_in_bursts(self):
         """On Kafka 4.4.0 the longest end-to-end latency is 11.1 s."""

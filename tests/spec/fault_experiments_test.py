@@ -58,10 +58,9 @@ class Waits(Case):
 
     def test_a_wait_that_only_one_report_shows_is_not_taken_as_zero(self):
         writer = producer(config={'linger.ms': 2000})
-        found = experiments(fault(10, 'crash', 'broker(1)', 40), clients=[writer],
-                            phases=[{'chaos': '25s'}])
-        self.assertEqual([one for one in found[0]['waits']
-                          if one['after_s'] > one['before_s'] + 10], [])
+        found = experiments(fault(5, 'crash', 'brokers', 25), clients=[writer],
+                            phases=[{'chaos': '40s'}])
+        self.assertEqual([one['wait'] for one in found[0]['waits']], ['writes to t-0'])
 
     def test_a_short_pause_needs_no_controller(self):
         found = experiments(QUORUM, fault(10, 'pause', 'broker(1)', 5))
