@@ -161,51 +161,37 @@ struct KeyBalance {
   std::int64_t of_aborted = 0, unmatched = 0;
 };
 
-// The record from which a simulated copier has made this one, if any.
-std::optional<workload::Uid> input_of(workload::Uid uid, const Copiers& copiers) {
-  const auto copier = copiers.find(workload::application_of(uid));
-  if (copier == copiers.end() || copier->second == nullptr ||
-      workload::counter_of(uid) >= copier->second->inputs.size())
-    return std::nullopt;
-  return copier->second->input_of(uid);
-}
-
-// The producer's record at the start of the chain of copies.
-workload::Uid origin_of(workload::Uid uid, const Copiers& copiers) {
-  while (const auto input = input_of(uid, copiers)) uid = *input;
-  return uid;
-}
-
-bool is_copy_of(workload::Uid uid, const RecordCounts& records, const Copiers& copiers) {
-  const auto input = input_of(uid, copiers);
-  return input && (records.contains(*input) || is_copy_of(*input, records, copiers));
+// The one among `records` from which simulated copiers have made this record, if any.
+std::optional<workload::Uid> input_among(workload::Uid uid, const RecordCounts& records,
+                                         const Copiers& copiers) {
+  for (;;) {
+    const auto copier = copiers.find(workload::application_of(uid));
+    if (copier == copiers.end() || copier->second == nullptr ||
+        workload::counter_of(uid) >= copier->second->inputs.size())
+      return std::nullopt;
+    uid = copier->second->input_of(uid);
+    if (records.contains(uid)) return uid;
+  }
 }
 
 // Whether the output may be of one of these records with its key.
 bool may_be_of(workload::Uid uid, const RecordCounts& records, const Copiers& copiers) {
   if (!copiers.contains(workload::application_of(uid))) return !records.empty();
-  return is_copy_of(uid, records, copiers);
+  return input_among(uid, records, copiers).has_value();
 }
 
 // An output whose origin is not known stands for any input. One whose input was lost repeats none.
 KeyBalance balance_of(const RecordCounts& records, const RecordCounts& aborted,
                       const RecordCounts& outputs, const Copiers& copiers) {
-  const bool repeats = total_of(records) > 1;
-  RecordCounts inputs;
-  for (const auto& [uid, times] : records) inputs[origin_of(uid, copiers)] += times;
-  std::set<workload::Uid> of_aborted;
-  for (const auto& [uid, times] : aborted) of_aborted.insert(origin_of(uid, copiers));
+  RecordCounts inputs = records;
   KeyBalance out;
   std::int64_t untraced = 0;
   for (const auto& [uid, times] : outputs) {
-    // A copier's aborted output has the same origin as its committed retry.
-    if (is_copy_of(uid, aborted, copiers) && !is_copy_of(uid, records, copiers)) {
+    if (const auto input = input_among(uid, records, copiers)) {
+      inputs[*input] -= times;
+    } else if (input_among(uid, aborted, copiers)) {
       out.of_aborted += times;
-    } else if (const workload::Uid origin = origin_of(uid, copiers); origin != uid) {
-      const auto [input, absent] = inputs.try_emplace(origin, 1);
-      if (absent) ++(of_aborted.contains(origin) ? out.of_aborted : out.unmatched);
-      input->second -= times;
-    } else if (copiers.contains(workload::application_of(uid)) && !inputs.contains(uid)) {
+    } else if (copiers.contains(workload::application_of(uid)) && !records.contains(uid)) {
       out.unmatched += times;
     } else {
       untraced += times;
@@ -213,8 +199,8 @@ KeyBalance balance_of(const RecordCounts& records, const RecordCounts& aborted,
   }
   for (const auto& [uid, left] : inputs) (left > 0 ? out.missing : out.repeated) += std::abs(left);
   const std::int64_t matched = std::min(untraced, out.missing);
-  return {out.missing - matched, out.repeated + untraced - matched, repeats && untraced > 1,
-          out.of_aborted, out.unmatched};
+  return {out.missing - matched, out.repeated + untraced - matched,
+          total_of(records) > 1 && untraced > 1, out.of_aborted, out.unmatched};
 }
 
 std::string keys_text(const std::vector<std::string>& keys) {

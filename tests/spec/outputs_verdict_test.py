@@ -105,6 +105,15 @@ class Keys(Case):
         self.assertEqual((found['of_aborted'], found['repeated']),
                          (result['counts']['aborted records'], 0))
 
+    def test_one_branch_does_not_answer_for_the_other(self):
+        def stage(name, source, to, **more):
+            return copier(name=name, group=name, to=to, **{'from': source}, **more)
+        branches = stage('a', 'in', 'other'), stage('b', 'in', 'last'), stage('c', 'last', 'out')
+        for more, missing in ([stage('d', 'other', 'out')], 0), ([], 200):
+            found, _ = self.judged(keyed('in', 9, records=200), *branches, *more, source='other')
+            self.assertEqual((found['missing'], found['repeated'], found['unmatched']),
+                             (missing, 0, 200))
+
     def test_a_producers_records_without_a_key_excuse_no_missing_output(self):
         hasty = copier(guarantee='at most once', processing={'per poll': '300ms'}, **{
             'consumer config': {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000}})
