@@ -254,7 +254,8 @@ std::string records_json(const Lab& lab, const std::string& topic) {
     }
     const PartitionRef ref = stored.partition.ref;
     Json line = record_json(ref.partition, stored.record, fates.find(stored.identity));
-    line["offset"] = stored.record.offset.value();
+    if (stored.record.offset < stored.partition.ghost_end)
+      line["offset"] = stored.record.offset.value();
     line["groups"] = groups_sent(lab.run().history(), stored);
     out += dumped(line, -1);
   });

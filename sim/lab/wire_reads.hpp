@@ -216,7 +216,8 @@ class WireReads {
   [[nodiscard]] bool has_live_member(const std::string& group) {
     return has_real_member(group) && !is_empty_group(reader_of_group(group));
   }
-  [[nodiscard]] bool may_commit_for(const Commit& commit, NodeIndex client, Offset reached);
+  [[nodiscard]] bool may_commit_for(const Commit& commit, NodeIndex client,
+                                    const history::Reading& reading);
   [[nodiscard]] history::ReaderId committer(const Commit& commit);
 
   run::Run& run_;

@@ -72,13 +72,11 @@ bool WireReads::was_unstable(NodeIndex client, PartitionRef ref) const {
 }
 
 // Whether another client's commit may be for a consumer that is not known to work for the group.
-// A tool sets an offset once, whereas an application that commits through an admin client follows
-// its reads.
-bool WireReads::may_commit_for(const Commit& commit, NodeIndex client, Offset reached) {
-  if (!commit.maybe_tool || sought_groups_[client].contains(commit.group)) return true;
-  const auto last = commits_.find({commit.group, commit.partition});
-  return last != commits_.end() && last->second < commit.offset && commit.offset <= reached &&
-         history().readers()[reader_of_group(commit.group)].clients.empty();
+// An application that commits through an admin client follows its reads; a tool need not.
+bool WireReads::may_commit_for(const Commit& commit, NodeIndex client,
+                               const history::Reading& reading) {
+  return !commit.maybe_tool || sought_groups_[client].contains(commit.group) ||
+         (reading.start && *reading.start < commit.offset && commit.offset <= reading.reached);
 }
 
 // A commit without a generation comes from a consumer that uses assign(), from its transactional
@@ -101,7 +99,7 @@ history::ReaderId WireReads::committer(const Commit& commit) {
     const bool own = assigns && node == commit.client;
     const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
     if (!own && !known &&
-        !(assigns && reader.group.empty() && may_commit_for(commit, node, reading.reached)))
+        !(assigns && reader.group.empty() && may_commit_for(commit, node, reading)))
       continue;
     const bool reads = assigns && reading.wanted && (own || known || !commit.maybe_tool);
     const auto& sought = sought_groups_[node];

@@ -57,7 +57,8 @@ def test_a_delayed_request_reaches_a_topic_that_was_created_again():
         same(shop.outcome(broker), labs.NONE)
         verdict = lab.judge()
         same(verdict['violations'], [])
-        same(verdict['properties']['K3']['excuses'], {'deleted-topic': 1})
+        same(verdict['properties']['K3']['excuses'], {})
+        same(verdict['counts']['lost'], 0)
 
 
 def test_batches_that_the_broker_compresses_and_stamps_hold_the_same_records():

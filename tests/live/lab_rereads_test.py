@@ -60,6 +60,9 @@ def test_an_application_may_commit_through_an_admin_client():
             place(lab, range(5))
             read(reader, 5)
             admin.commit(NO_MEMBER, offset)
+            result = lab.judge(expect={'at least': {'consumed of group billing': offset}})
+            has(result, as_expected=True)
+            has(result['counts'], undelivered=0)
         expect(lab)
 
 
