@@ -86,8 +86,11 @@ Entries flat_entries(const std::string& text) {
   return live::parse_properties(literal);
 }
 
+// "default" and "!test" are active while no profile is chosen.
 bool selects_profile(const live::PropertyLine& entry) {
-  return entry.name == "spring.profiles" || entry.name.starts_with("spring.config.activate.");
+  const bool negated = entry.value.starts_with('!') && entry.value.find_first_of("&|(") == kNowhere;
+  return (entry.name == "spring.profiles" || entry.name.starts_with("spring.config.activate.")) &&
+         entry.value != "default" && (!negated || entry.value == "!default");
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "sim/import/deployment.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -52,21 +52,45 @@ YamlTree tree_of(Entries leaves, const Resources& resources) {
   return YamlTree(leaves);
 }
 
-// The values of each document, below "0". They may be part of those of another chart.
-std::vector<Entries> chart_values_in(std::string_view text, ChartMatch least) {
-  const Result<Entries> leaves = leaves_in(text);
-  if (!leaves) return {};
-  const Resources resources = resources_in(leaves.value());
-  if (std::ranges::contains(resources, "Kafka", &Resources::value_type::second)) return {};
-  const YamlTree tree = tree_of(leaves.value(), resources);
+struct ValuesFile {
+  Entries leaves;
+  Resources resources;
+  YamlTree tree;
+
+  // Empty for a text that is no YAML, or has a resource of Strimzi or Confluent.
+  static std::optional<ValuesFile> of(std::string_view text) {
+    const Result<Entries> leaves = leaves_in(text);
+    if (!leaves) return std::nullopt;
+    const Resources resources = resources_in(leaves.value());
+    if (std::ranges::contains(resources, "Kafka", &Resources::value_type::second))
+      return std::nullopt;
+    return ValuesFile{leaves.value(), resources, tree_of(leaves.value(), resources)};
+  }
+  [[nodiscard]] std::string release_at(const std::string& root) const {
+    return resources.empty() ? ""
+                             : tree.text(root.substr(0, root.find("/spec/")) + "/metadata/name");
+  }
+  [[nodiscard]] std::optional<ChartPlace> sure_place(const std::string& root) const {
+    for (const char* part : {"", "/kafka"}) {
+      if (match_chart(tree, root + part) == ChartMatch::kSure)
+        return ChartPlace{part, release_at(root)};
+    }
+    return std::nullopt;
+  }
+};
+
+// The values of each document, below "0". Other charts have some of the same keys.
+std::vector<Entries> values_in(const ValuesFile& file, const ChartPlace& place) {
   std::vector<Entries> out;
-  for (std::string root : roots_of_values(resources)) {
-    if (match_chart(tree, root + "/kafka") > match_chart(tree, root)) root += "/kafka";
-    if (match_chart(tree, root) < least) continue;
+  for (std::string root : roots_of_values(file.resources)) {
+    const std::optional<ChartPlace> sure = file.sure_place(root);
+    if (!sure && !file.resources.empty() && file.release_at(root) != place.release) continue;
+    root += sure.value_or(place).part;
+    if (match_chart(file.tree, root) == ChartMatch::kNone) continue;
     std::optional<std::string> last;
-    for (const live::PropertyLine& leaf : leaves.value()) {
+    for (const live::PropertyLine& leaf : file.leaves) {
       const std::string document = leaf.name.substr(0, leaf.name.find('/'));
-      const std::string own = resources.empty() ? document + root.substr(1) : root;
+      const std::string own = file.resources.empty() ? document + root.substr(1) : root;
       if (!leaf.name.starts_with(own + '/')) continue;
       if (std::exchange(last, document) != document) out.emplace_back();
       out.back().push_back(leaf);
@@ -84,21 +108,40 @@ std::string_view replaced_by(std::string_view leaf) {
   return leaf;
 }
 
-}  // namespace
-
-bool has_chart_values(std::string_view text) {
-  return !chart_values_in(text, ChartMatch::kSure).empty();
+// A null or an empty list only removes what was there.
+void override_values(Entries& values, const Entries& later) {
+  std::map<std::string_view, bool> replaces;  // by path: whether it had a value
+  for (const live::PropertyLine& leaf : later) replaces[replaced_by(leaf.name)] = false;
+  std::erase_if(values, [&replaces](const live::PropertyLine& leaf) {
+    for (std::string_view path = leaf.name; path.contains('/');
+         path = path.substr(0, path.rfind('/'))) {
+      if (const auto found = replaces.find(path); found != replaces.end())
+        return found->second = true;
+    }
+    return false;
+  });
+  for (const live::PropertyLine& leaf : later) {
+    if (leaf.value != "${}" || !replaces.at(replaced_by(leaf.name)) ||
+        replaced_by(leaf.name) != leaf.name)
+      values.push_back(leaf);
+  }
 }
 
-bool add_chart_values(std::string_view text, Entries& values) {
-  const std::vector<Entries> documents = chart_values_in(text, ChartMatch::kSomeKey);
-  for (const Entries& later : documents) {
-    std::set<std::string_view> replaced;
-    for (const live::PropertyLine& leaf : later) replaced.insert(replaced_by(leaf.name));
-    std::erase_if(values,
-                  [&](const auto& leaf) { return replaced.contains(replaced_by(leaf.name)); });
-    values.append_range(later);
+}  // namespace
+
+std::optional<ChartPlace> find_chart(std::string_view text) {
+  const std::optional<ValuesFile> file = ValuesFile::of(text);
+  if (!file) return std::nullopt;
+  for (const std::string& root : roots_of_values(file->resources)) {
+    if (auto place = file->sure_place(root)) return place;
   }
+  return std::nullopt;
+}
+
+bool add_chart_values(std::string_view text, const ChartPlace& place, Entries& values) {
+  const std::optional<ValuesFile> file = ValuesFile::of(text);
+  const std::vector<Entries> documents = file ? values_in(*file, place) : std::vector<Entries>();
+  for (const Entries& later : documents) override_values(values, later);
   return !documents.empty();
 }
 

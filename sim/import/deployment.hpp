@@ -24,10 +24,16 @@ struct Deployment {
 [[nodiscard]] Result<std::optional<Deployment>> read_deployment(std::string_view text,
                                                                 Facts& facts);
 
-// Whether the text alone shows that it has the values of Bitnami's chart.
-[[nodiscard]] bool has_chart_values(std::string_view text);
+// Where the values of Bitnami's chart are.
+struct ChartPlace {
+  std::string part;     // "/kafka" if they are part of another chart's
+  std::string release;  // the name of their resource of Flux or Argo CD, if any
+};
+// Empty unless the text alone shows that it has such values.
+[[nodiscard]] std::optional<ChartPlace> find_chart(std::string_view text);
 // Merges the text's values into `values`, as helm -f does. False: it has no key of the chart.
-[[nodiscard]] bool add_chart_values(std::string_view text, Entries& values);
+[[nodiscard]] bool add_chart_values(std::string_view text, const ChartPlace& place,
+                                    Entries& values);
 // Its topics and ZooKeeper servers go to `facts` at once.
 [[nodiscard]] Result<Deployment> read_chart(const Entries& values, Facts& facts);
 

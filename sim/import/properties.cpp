@@ -299,7 +299,9 @@ void apply_dynamic_configs(Facts& facts) {
 
 namespace {
 
-Result<> read_server_file(std::string plain, const std::string& file, Facts& facts) {
+// `beside_chart`: it may be a file of Helm values that sets nothing of Kafka.
+Result<> read_server_file(const ServerFile& given, bool beside_chart, Facts& facts) {
+  auto [file, plain] = given;
   const Result<std::optional<Deployment>> deployment = read_deployment(plain, facts);
   if (!deployment) return Error{file + ": " + deployment.error().message};
   if (deployment.value()) return add_deployment(*deployment.value(), file, facts);
@@ -315,6 +317,11 @@ Result<> read_server_file(std::string plain, const std::string& file, Facts& fac
   };
   if (std::ranges::none_of(
           servers, [&](const Entries& one) { return std::ranges::any_of(one, of_servers); })) {
+    if (const Result<Entries> leaves = yaml_leaves(plain);
+        beside_chart && !listed.value() && leaves && !leaves.value().empty()) {
+      facts.notes.add(Notes::Kind::kLeftOut, "values without a config of Kafka", file);
+      return Ok{};
+    }
     if (!listed.value())
       return Error{file + ": there is no config of a Kafka server in it (NAME=VALUE)"};
     if (plain.find_first_not_of(" \t\n") != std::string::npos)
@@ -330,25 +337,42 @@ Result<> read_server_file(std::string plain, const std::string& file, Facts& fac
   return Ok{};
 }
 
+Result<> add_chart(const Entries& values, const std::string& file, Facts& facts) {
+  const Result<Deployment> chart = read_chart(values, facts);
+  if (!chart) return Error{file + ": " + chart.error().message};
+  return add_deployment(chart.value(), file, facts);
+}
+
+// The configs of a later file of values also override the other files before it.
+Result<> add_again(Entries own, const Entries& merged, const std::string& file, Facts& facts) {
+  std::erase_if(own, [tree = YamlTree(merged)](const live::PropertyLine& leaf) {
+    return tree.text(leaf.name) != leaf.value;
+  });
+  Facts unused;
+  const Result<Deployment> chart = read_chart(own, unused);
+  return chart ? add_deployment({chart.value().of_all, {}}, file, facts) : Result<>(Ok{});
+}
+
 }  // namespace
 
 Result<> read_server_files(std::vector<ServerFile> files, Facts& facts) {
-  for (ServerFile& file : files) file.text = without_markup(file.text, file.name, facts.notes);
-  const bool has_chart = std::ranges::any_of(files, &has_chart_values, &ServerFile::text);
-  Entries values;
-  std::set<const ServerFile*> of_chart;
-  for (const ServerFile& file : files) {
-    if (has_chart && add_chart_values(file.text, values)) of_chart.insert(&file);
+  std::optional<ChartPlace> place;
+  for (ServerFile& file : files) {
+    file.text = without_markup(file.text, file.name, facts.notes);
+    if (!place) place = find_chart(file.text);
   }
+  Entries merged;
   for (const ServerFile& file : files) {
-    Result<> added = Ok{};
-    if (of_chart.erase(&file) == 0) {
-      added = read_server_file(file.text, file.name, facts);
-    } else if (of_chart.empty()) {
-      const Result<Deployment> chart = read_chart(values, facts);
-      if (!chart) return Error{file.name + ": " + chart.error().message};
-      added = add_deployment(chart.value(), file.name, facts);
-    }
+    if (place) std::ignore = add_chart_values(file.text, *place, merged);
+  }
+  bool first = true;
+  for (const ServerFile& file : files) {
+    Entries own;
+    const bool of_chart = place && add_chart_values(file.text, *place, own);
+    Result<> added = !of_chart ? read_server_file(file, place.has_value(), facts)
+                     : std::exchange(first, false)
+                         ? add_chart(merged, file.name, facts)
+                         : add_again(std::move(own), merged, file.name, facts);
     if (!added) return added;
   }
   return Ok{};

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -168,11 +169,33 @@ Result<> add_variables(std::vector<Container> containers, std::string& out, Note
   return Ok{};
 }
 
+// The image of a Dockerfile is its last stage, with the stages that this is built from.
+class Stages {
+ public:
+  // `line`: "FROM [--platform=...] IMAGE [AS NAME]".
+  void begin(std::string_view line, Container& current, Notes& notes) {
+    std::vector<std::string_view> words = split(line, " \t");
+    std::erase_if(words, [](std::string_view word) { return word.starts_with("--"); });
+    const auto before = std::exchange(name_, words.size() > 3 ? lower_case(words[3]) : "");
+    if (!before || words.size() < 2) return;
+    const std::string image = lower_case(words[1]);
+    if (image != *before && !current.settings.empty())
+      notes.add(Notes::Kind::kAssumed, "the image of a Dockerfile is its last stage");
+    earlier_[*before] = std::exchange(current, {});
+    if (earlier_.contains(image)) current = earlier_.at(image);
+  }
+
+ private:
+  std::optional<std::string> name_;
+  std::map<std::string, Container> earlier_;
+};
+
 // Appends the configs of one file. Variables override its other lines, and `--override` both.
 Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
   constexpr std::size_t kContainersMax = 1000;
   std::vector<Container> containers(1);
   Properties shared, known;
+  Stages stages;
   bool in_property = false;  // its value may be a secret with any text
   for (const std::string_view whole : lines_with_empty_ones(text)) {
     const std::string_view line = without_blanks(whole);
@@ -189,6 +212,7 @@ Result<> add_configs(std::string_view text, std::string& out, Notes& notes) {
       known = shared;
       containers.emplace_back();
     }
+    if (line.starts_with("FROM ")) stages.begin(line, containers.back(), notes);
     if (line.contains("--env-file")) notes.add(Notes::Kind::kLeftOut, kOtherFiles);
     Assignments own = assignments_in(line);
     for (auto& [variable, value] : own.variables)

@@ -25,11 +25,11 @@ class YamlFlattener {
     if (value.IsMap()) {
       std::set<std::string> keys;
       add_members(name, value, keys, depth);
-    } else if (value.IsSequence() && as_paths_) {
+    } else if (value.IsSequence() && value.size() > 0 && as_paths_) {
       std::size_t index = 0;
       for (const YAML::Node& item : value)
         add(fmt::format("{}/{}", name, index++), item, depth + 1);
-    } else if (value.IsNull() && as_paths_) {
+    } else if ((value.IsNull() || value.IsSequence()) && as_paths_) {
       entries.push_back({name, "${}"});
     } else if (value.IsSequence()) {
       entries.push_back({name, "(a list)"});

@@ -195,7 +195,8 @@ class AmountReader {
     if (over == Fraction::kHuge || rounded > static_cast<Fraction::Wide>(kValueMax)) {
       return refuse("the number is too large");
     }
-    if (over % under != 0 && (smallest || rounded == 0 || unit_ == Unit::kCount)) {
+    if (over % under != 0 &&
+        (smallest || rounded == 0 || unit_ == Unit::kCount || unit_ == Unit::kDecimal)) {
       return unit_ == Unit::kCount
                  ? std::nullopt
                  : refuse(fmt::format("the smallest step is {}", unit_text(unit_, 1)));

@@ -178,6 +178,32 @@ provisioning:
         self.assertEqual(scenario['topics'][0]['replication.factor'], 2)
         self.assertEqual(scenario['cluster']['config'], {'min.insync.replicas': 2})
 
+    def config(self, *texts):
+        return self.cluster(*texts, ids=(100, 101, 102))['config']
+
+    def test_an_overlay_may_clear_a_list_or_set_nothing_of_kafka(self):
+        config = self.config(self.VALUES, 'broker: {extraEnvVars: []}', 'resources: {cpu: 1}',
+                             'extraConfigYaml: {min.insync.replicas: null}')
+        self.assertEqual(config, {'broker.session.timeout.ms': 18000})
+        self.assertIn('values without a config of Kafka', self.notes)
+        self.assertNotIn('placeholder', self.notes)
+
+    def test_other_files_between_values_keep_their_turn(self):
+        for last, expected in (('broker: {replicaCount: 4}', 3),
+                               ('extraConfigYaml: {min.insync.replicas: 1}', 1)):
+            config = self.config(self.VALUES, 'min.insync.replicas=3\n', last)
+            self.assertEqual(config['min.insync.replicas'], expected)
+
+    def test_the_values_of_other_charts_stay_out(self):
+        def release(name, values):
+            return f'kind: HelmRelease\nmetadata: {{name: {name}}}\nspec: {{values: {values}}}\n'
+        kafka = '{replicaCount: 5, zookeeper: {enabled: true}}'
+        for texts, brokers in (
+                ([documents(release('kafka', kafka), release('app', '{replicaCount: 4}'))], 5),
+                ([release('kafka', kafka), release('kafka', '{replicaCount: 4}')], 4),
+                ([f'kafka: {kafka}', 'replicaCount: 4\nkafka: {replicaCount: 6}'], 6)):
+            self.assertEqual(self.cluster(*texts)['brokers'], brokers)
+
     def test_an_older_chart_has_one_section(self):
         old = 'replicaCount: 5\noffsetsTopicReplicationFactor: 1\n'
         cluster = self.cluster(old + 'zookeeper: {enabled: true}\n')
@@ -203,10 +229,18 @@ class Overrides(Case):
         text = 'FROM kafka\nENV KAFKA_NUM_IO_THREADS=8\nENV KAFKA_MIN_INSYNC_REPLICAS 2\n'
         self.assertEqual(self.cluster(text)['config']['min.insync.replicas'], 2)
 
+    def test_a_dockerfile_counts_as_its_last_stage(self):
+        stages = ('FROM kafka AS base\nENV KAFKA_MIN_INSYNC_REPLICAS=2\nFROM base AS test\n'
+                  'ENV KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE=true\n')
+        self.assertEqual(len(self.cluster(stages)['config']), 2)
+        self.assertEqual(self.cluster(stages + 'FROM base\n')['config'], {'min.insync.replicas': 2})
+
     def test_a_spring_profile_is_left_out_wherever_it_stands(self):
         dev = 'spring:\n  config.activate.on-profile: dev\n  kafka.producer.acks: 0\n'
         base = 'spring:\n  kafka.producer.retries: 5\n'
-        for texts, acks in ((dev, base), None), ((base, dev), None), ((dev,), 0):
+        for texts, acks in (((dev, base), None), ((base, dev), None), ((dev,), 0),
+                            ((dev.replace('dev', '"!test"'), base), 0),
+                            ((dev.replace('dev', 'default'), dev.replace('0', '1')), 0)):
             scenario = self.imported(ORDERS.format(0, 1, 2), clients=[documents(*texts)])
             self.assertEqual(scenario['clients'][0]['producer']['config'].get('acks'), acks)
 
