@@ -88,7 +88,8 @@ Entries flat_entries(const std::string& text) {
 
 // "default" and "!test" are active while no profile is chosen.
 bool selects_profile(const live::PropertyLine& entry) {
-  const bool negated = entry.value.starts_with('!') && entry.value.find_first_of("&|(") == kNowhere;
+  const bool negated =
+      entry.value.starts_with('!') && entry.value.find_first_of("&|(") == std::string::npos;
   return (entry.name == "spring.profiles" || entry.name.starts_with("spring.config.activate.")) &&
          entry.value != "default" && (!negated || entry.value == "!default");
 }
