@@ -129,7 +129,8 @@ MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& 
   return alter_configs(kBrokerResource, resource, {{name, value}});
 }
 
-MessageRef alter_client_quotas(const QuotaOwner& owner, const metadata::QuotaValues& quotas) {
+MessageRef alter_client_quotas(const QuotaOwner& owner,
+                               const std::map<std::string, protocol::Float64>& quotas) {
   auto request = std::make_shared<protocol::AlterClientQuotasRequest>();
   auto& entry = request->entries.emplace_back();
   const auto add = [&entry](const char* type, const std::string& name) {

@@ -12,7 +12,7 @@
 #include "engine/base/input.hpp"
 #include "engine/base/message.hpp"
 #include "engine/base/time.hpp"
-#include "engine/metadata/quotas.hpp"
+#include "engine/protocol/float64.hpp"
 
 namespace logarium::workload {
 
@@ -62,8 +62,8 @@ struct QuotaOwner {
   std::string user, client_id;
 };
 // Quotas by Kafka's keys; 0 removes one.
-[[nodiscard]] MessageRef alter_client_quotas(const QuotaOwner& owner,
-                                             const metadata::QuotaValues& quotas);
+[[nodiscard]] MessageRef alter_client_quotas(
+    const QuotaOwner& owner, const std::map<std::string, protocol::Float64>& quotas);
 // Without an offset: up to the high watermark.
 [[nodiscard]] MessageRef delete_records(const TopicPartition& partition,
                                         std::optional<Offset> before);

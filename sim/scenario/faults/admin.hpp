@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/metadata/quotas.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/scenario/faults/described.hpp"
 #include "sim/workload/admin_actions.hpp"
