@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "engine/base/printable.hpp"
 #include "engine/protocol/records.hpp"
@@ -161,16 +162,47 @@ struct KeyBalance {
   std::int64_t of_aborted = 0, unmatched = 0;
 };
 
-// The one among `records` from which simulated copiers have made this record, if any.
+// The record from which a simulated copier has made this one, if any.
+std::optional<workload::Uid> input_of(workload::Uid uid, const Copiers& copiers) {
+  const auto copier = copiers.find(workload::application_of(uid));
+  if (copier == copiers.end() || copier->second == nullptr ||
+      workload::counter_of(uid) >= copier->second->inputs.size())
+    return std::nullopt;
+  return copier->second->input_of(uid);
+}
+
+// The same along a chain of copiers, among `records`.
 std::optional<workload::Uid> input_among(workload::Uid uid, const RecordCounts& records,
                                          const Copiers& copiers) {
-  for (;;) {
-    const auto copier = copiers.find(workload::application_of(uid));
-    if (copier == copiers.end() || copier->second == nullptr ||
-        workload::counter_of(uid) >= copier->second->inputs.size())
-      return std::nullopt;
-    uid = copier->second->input_of(uid);
-    if (records.contains(uid)) return uid;
+  std::optional<workload::Uid> input = input_of(uid, copiers);
+  while (input && !records.contains(*input)) input = input_of(*input, copiers);
+  return input;
+}
+
+bool copiers_connect(const scenario::Model& model, const scenario::Outputs& expected) {
+  std::set<std::string> reached;
+  const auto is_source = [&](const std::string& topic) {
+    return reached.contains(topic) || std::ranges::contains(expected.from, topic);
+  };
+  for (std::size_t known = 1; std::exchange(known, reached.size()) != reached.size();) {
+    for (const scenario::Client& one : model.clients) {
+      if (one.kind == scenario::ClientKind::kCopier && std::ranges::any_of(one.topics, is_source))
+        reached.insert(one.topic);
+    }
+  }
+  return std::ranges::any_of(expected.to, [&](const auto& one) { return reached.contains(one); });
+}
+
+// Two topics that are both copies of a third are compared by the records that they came from.
+void replace_by_origins(KeyCounts& inputs, const Copiers& copiers) {
+  for (ByKey* all : {&inputs.keys, &inputs.aborted, &inputs.open}) {
+    for (auto& [key, records] : *all) {
+      for (const auto& [uid, times] : std::exchange(records, {})) {
+        workload::Uid origin = uid;
+        while (const auto input = input_of(origin, copiers)) origin = *input;
+        records[origin] += times;
+      }
+    }
   }
 }
 
@@ -296,13 +328,14 @@ std::string PipelineResult::problem() const {
 PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
                               const scenario::Outputs& expected) {
   PipelineResult out{expected};
-  const KeyCounts inputs = keys_in(run, evidence, expected.from);
+  KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
   std::int64_t retries = 0;     // of those, as many as their key has copies from retries
   std::int64_t erased = 0;      // missing, of other keys that compaction may have removed
   std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
+  if (!copiers_connect(run.plan().model, expected)) replace_by_origins(inputs, copiers);
   for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const bool has_output = found != outputs.keys.end();

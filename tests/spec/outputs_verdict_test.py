@@ -109,8 +109,10 @@ class Keys(Case):
         def stage(name, source, to, **more):
             return copier(name=name, group=name, to=to, **{'from': source}, **more)
         branches = stage('a', 'in', 'other'), stage('b', 'in', 'last'), stage('c', 'last', 'out')
-        for more, missing in ([stage('d', 'other', 'out')], 0), ([], 200):
-            found, _ = self.judged(keyed('in', 9, records=200), *branches, *more, source='other')
+        for reset, missing in ('earliest', 0), ('latest', 200):
+            late = stage('d', 'other', 'out', start='15s',
+                         **{'consumer config': {'auto.offset.reset': reset}})
+            found, _ = self.judged(keyed('in', 9, records=200), *branches, late, source='other')
             self.assertEqual((found['missing'], found['repeated'], found['unmatched']),
                              (missing, 0, 200))
 
