@@ -144,13 +144,11 @@ bool is_read_wait(std::string_view count) {
 std::optional<Reason> doubt_of(const Outcome& outcome, const Run& run, const Counter& counter,
                                const std::string& name, Bound bound, std::int64_t limit) {
   if (auto doubt = sampling_doubt(outcome, run.plan().model, name, bound, limit)) return doubt;
+  const bool at_most = bound == Bound::kAtMost;
+  if (auto doubt = at_most ? isr_doubt(outcome, run, name, limit) : std::nullopt) return doubt;
   const std::int64_t seen = outcome.counts.at(name);
-  if (auto doubt =
-          bound == Bound::kAtMost && seen <= limit ? lag_doubt(run, name, limit) : std::nullopt)
-    return doubt;
   const std::int64_t least =
       counter.least_of(scenario::parse_count_name(name).value()).value_or(seen);
-  const bool at_most = bound == Bound::kAtMost;
   if (at_most ? seen <= limit || least > limit : seen < limit || least >= limit)
     return std::nullopt;
   return Reason{fmt::format("cannot decide \"at {} {}\"", at_most ? "most" : "least",

@@ -346,11 +346,6 @@ bool counts_requests_in_flight(const Outcome& outcome, const scenario::Model& mo
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
 }
 
-bool follows_isr(const scenario::Count& count) {
-  return count.name == "isr changes" || count.name == "leader changes" ||
-         count.name == "unclean elections";
-}
-
 bool follows_rebalances(const scenario::Count& count) {
   constexpr std::array<std::string_view, 7> kNames = {
       "rebalances",         "longest rebalance",
@@ -412,31 +407,6 @@ std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& mo
   if (had("loss") || had("filter") || had("connection reset")) return "messages were lost";
   if (had("delay") || had("bandwidth")) return "a link was slow";
   return had("throttled responses") ? "a client was throttled" : "";
-}
-
-// Why the exact run may have other ISRs and leaders; else empty.
-std::string_view replication_bottleneck(const Outcome& outcome, const scenario::Model& model) {
-  const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
-  if (had("disk slow")) return "a disk was slow";
-  if (had("disk full")) return "a disk was full";
-  if (had("loss")) return "messages were lost";
-  if (had("delay") || had("bandwidth")) return "a link was slow";
-  return scenario::tight_for_replication(model);
-}
-
-// Why the count of the exact run may differ, however far the sample's is from its limit.
-std::string unlike_exact_run(const Outcome& outcome, const scenario::Model& model,
-                             const scenario::Count& count, bool exceeded) {
-  using scenario::Count;
-  if (follows_isr(count)) {
-    const std::string_view why = replication_bottleneck(outcome, model);
-    return why.empty() ? ""
-                       : fmt::format("{}, and a sample has other batches than the exact run", why);
-  }
-  return exceeded && count.has(Count::kOfRecords | Count::kOfWaits | Count::kOfRequests) &&
-                 outcome.counts.at("failed authentications") > 0
-             ? "logins failed, and a sampled producer connects later than the exact one"
-             : "";
 }
 
 std::string_view tight_setting_of(const Outcome& outcome, const scenario::Model& model) {
@@ -578,8 +548,10 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
                         in_seconds(unseen, 1));
     }
   }
-  if (why.empty() && bound == Bound::kAtMost)
-    why = unlike_exact_run(outcome, model, count, reached);
+  if (why.empty() && bound == Bound::kAtMost && reached &&
+      count.has(Count::kOfRecords | Count::kOfWaits | Count::kOfRequests) &&
+      outcome.counts.at("failed authentications") > 0)
+    why = "logins failed, and a sampled producer connects later than the exact one";
   if (why.empty() && !reached) why = missed_by_faults(outcome, model, count, limit);
   if (why.empty()) return std::nullopt;
   return Reason{fmt::format("not judged: \"at {} {}\"", bound == Bound::kAtLeast ? "least" : "most",

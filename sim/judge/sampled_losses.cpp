@@ -86,21 +86,39 @@ std::string_view risky_election(const Run& run, const checkers::PartitionState& 
   return {};
 }
 
+// A fault or setting that makes replication depend on the number of batches; else empty.
+std::string_view replication_bottleneck(const Outcome& outcome, const scenario::Model& model) {
+  const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
+  if (had("disk slow")) return "a disk was slow";
+  if (had("disk full")) return "a disk was full";
+  if (had("loss")) return "messages were lost";
+  if (had("delay") || had("bandwidth")) return "a link was slow";
+  return scenario::tight_for_replication(model);
+}
+
 }  // namespace
 
-std::optional<Reason> lag_doubt(const Run& run, const std::string& name, std::int64_t limit) {
+std::optional<Reason> isr_doubt(const Outcome& outcome, const Run& run, const std::string& name,
+                                std::int64_t limit) {
   const scenario::CountName parsed = scenario::parse_count_name(name).value();
   const std::string_view count = parsed.count->name;
-  const bool follows_isr =
-      count == "isr changes" || count == "leader changes" ||
-      (count == "unclean elections" &&
-       std::ranges::any_of(run.suite().state().partitions(), [](const auto& one) {
-         return one.promise.unclean_leader_election && one.leader_changes > 0;
-       }));
-  if (run.plan().model.sample == 1 || !follows_isr || !may_hide_lag(run, parsed.topic))
+  const bool unclean = count == "unclean elections";
+  if (outcome.sample == 1 || !(unclean || count == "isr changes" || count == "leader changes"))
     return std::nullopt;
+  const auto may_be_unclean = [](const checkers::PartitionState& one) {
+    return one.promise.unclean_leader_election && one.leader_changes > 0;
+  };
+  std::string why;
+  if (const auto tight = replication_bottleneck(outcome, run.plan().model); !tight.empty()) {
+    why = fmt::format("{}, and a sample has other batches than the exact run", tight);
+  } else if (outcome.counts.at(name) <= limit && may_hide_lag(run, parsed.topic) &&
+             (!unclean || std::ranges::any_of(run.suite().state().partitions(), may_be_unclean))) {
+    why = "a follower falls behind only with the next simulated record";
+  } else {
+    return std::nullopt;
+  }
   return Reason{fmt::format("not judged: \"at most {}\"", scenario::count_text(name, limit)),
-                "a follower falls behind only with the next simulated record; run with --sample 1"};
+                why + "; run with --sample 1"};
 }
 
 std::vector<PossibleLoss> possible_losses(const Run& run) {

@@ -15,8 +15,8 @@ namespace logarium::run {
 // At most one for each topic. Empty for an exact run.
 [[nodiscard]] std::vector<PossibleLoss> possible_losses(const Run& run);
 
-// Why the exact run may exceed a limit on changes of the ISR or of leaders that this one meets.
-[[nodiscard]] std::optional<Reason> lag_doubt(const Run& run, const std::string& name,
-                                              std::int64_t limit);
+// Why the exact run may be on the other side of an upper limit on ISR or leader changes.
+[[nodiscard]] std::optional<Reason> isr_doubt(const Outcome& outcome, const Run& run,
+                                              const std::string& name, std::int64_t limit);
 
 }  // namespace logarium::run

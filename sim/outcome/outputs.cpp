@@ -13,6 +13,7 @@
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/impact/evidence.hpp"
 #include "sim/run/run.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/record_value.hpp"
 #include "sim/workload/transactional_producer.hpp"
@@ -179,20 +180,6 @@ std::optional<workload::Uid> input_among(workload::Uid uid, const RecordCounts& 
   return input;
 }
 
-bool copiers_connect(const scenario::Model& model, const scenario::Outputs& expected) {
-  std::set<std::string> reached;
-  const auto is_source = [&](const std::string& topic) {
-    return reached.contains(topic) || std::ranges::contains(expected.from, topic);
-  };
-  for (std::size_t known = 1; std::exchange(known, reached.size()) != reached.size();) {
-    for (const scenario::Client& one : model.clients) {
-      if (one.kind == scenario::ClientKind::kCopier && std::ranges::any_of(one.topics, is_source))
-        reached.insert(one.topic);
-    }
-  }
-  return std::ranges::any_of(expected.to, [&](const auto& one) { return reached.contains(one); });
-}
-
 // Two topics that are both copies of a third are compared by the records that they came from.
 void replace_by_origins(KeyCounts& inputs, const Copiers& copiers) {
   for (ByKey* all : {&inputs.keys, &inputs.aborted, &inputs.open}) {
@@ -335,7 +322,9 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   std::int64_t erased = 0;      // missing, of other keys that compaction may have removed
   std::int64_t of_open = 0;     // outputs for which only an input in an open transaction is left
   const Copiers copiers = copiers_of(run);
-  if (!copiers_connect(run.plan().model, expected)) replace_by_origins(inputs, copiers);
+  const std::set<std::string> copies = scenario::downstream_of(run.plan().model, expected.from);
+  if (std::ranges::find_first_of(expected.to, copies) == expected.to.end())
+    replace_by_origins(inputs, copiers);
   for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const bool has_output = found != outputs.keys.end();

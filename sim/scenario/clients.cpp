@@ -140,21 +140,32 @@ bool leaders_compress(const Model& model, const std::string& name) {
 
 }  // namespace
 
-bool is_compressed(const Model& model, const Client& writer) {
-  // Copiers keep the random bytes of their inputs.
-  std::set<std::string> reached{writer.topic};
-  bool found = compresses(producer_configs(writer)) == true;
-  for (std::size_t known = 0; std::exchange(known, reached.size()) < reached.size();) {
-    for (const Client& copier : model.clients) {
-      const auto is_reached = [&reached](const std::string& one) { return reached.contains(one); };
-      if (copier.kind != ClientKind::kCopier || std::ranges::none_of(copier.topics, is_reached))
-        continue;
-      reached.insert(copier.topic);
-      found = found || compresses(copier.producer_config) == true;
+std::set<std::string> downstream_of(const Model& model, const std::vector<std::string>& topics) {
+  std::set<std::string> out;
+  for (std::vector<std::string> open = topics; !open.empty();) {
+    const std::string input = std::move(open.back());
+    open.pop_back();
+    for (const Client& one : model.clients) {
+      if (one.kind == ClientKind::kCopier && std::ranges::contains(one.topics, input) &&
+          out.insert(one.topic).second)
+        open.push_back(one.topic);
     }
   }
-  return found || std::ranges::any_of(
-                      reached, [&](const auto& one) { return leaders_compress(model, one); });
+  return out;
+}
+
+bool is_compressed(const Model& model, const Client& writer) {
+  // Copiers keep the random bytes of their inputs.
+  std::set<std::string> reached = downstream_of(model, {writer.topic});
+  reached.insert(writer.topic);
+  const auto compresses_copies = [&reached](const Client& one) {
+    return one.kind == ClientKind::kCopier && compresses(one.producer_config) == true &&
+           std::ranges::find_first_of(one.topics, reached) != one.topics.end();
+  };
+  return compresses(producer_configs(writer)) == true ||
+         std::ranges::any_of(model.clients, compresses_copies) ||
+         std::ranges::any_of(reached,
+                             [&](const auto& one) { return leaders_compress(model, one); });
 }
 
 std::int64_t random_bytes_of(const Client& producer) {

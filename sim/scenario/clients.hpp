@@ -1,6 +1,7 @@
 #pragma once
 // What follows from a scenario's clients: their names, configs and transactional ids.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,9 @@ struct ClientNode {
 [[nodiscard]] std::string rehashed_weights(const Model& model, const Client& producer);
 // Whether compression.type names a codec. Empty if it is not set.
 [[nodiscard]] std::optional<bool> compresses(const ConfigMap& config);
+// The topics that one copier, or a chain of them, fills from these.
+[[nodiscard]] std::set<std::string> downstream_of(const Model& model,
+                                                  const std::vector<std::string>& topics);
 // Whether a producer or a leader may compress the client's records, or copies of them.
 [[nodiscard]] bool is_compressed(const Model& model, const Client& writer);
 // How many bytes of each value do not compress. REQUIRES: the model is resolved.
