@@ -336,7 +336,8 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
   const Excess much = too_much(outcome, run, counter);
   const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
-  if (!lost && outcome.expected == to_string(Verdict::kPass)) {
+  if (!lost &&
+      (outcome.expected == to_string(Verdict::kPass) || outcome.expected == kExplainedLoss)) {
     for (const PossibleLoss& loss : outcome.possible_losses) little.push_back(loss.reason);
   }
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);

@@ -312,7 +312,10 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
     writing.unreachable_since = now;
   }
   writing.last = now;
-  if (writing.has_work) history.waiter(writing.writer, ref).waits(*writing.unreachable_since, now);
+  if (!writing.has_work) return;
+  history.waiter(writing.writer, ref).waits(*writing.unreachable_since, now);
+  if (writing.is_steady() && now - *writing.unreachable_since > history::kStall)
+    unsent_.stream_waits(client, history.partitions().at(ref).topic, ref.partition);
 }
 
 void WireFeed::look(history::History& history) {

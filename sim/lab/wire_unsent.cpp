@@ -125,6 +125,7 @@ void UnsentWrites::sent(const Attempt& attempt) {
       interest.idle.pop_back();
   }
   interest.wrote = partition.wrote = now;
+  partition.stream_waits = false;
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
   }
@@ -268,14 +269,18 @@ void UnsentWrites::add_doubts_to(run::Evidence& evidence) const {
 void UnsentWrites::add_given_up_to(
     run::Evidence& evidence,
     const std::function<bool(const std::string&, history::ClientId)>& is_counted) const {
-  std::map<std::string, std::vector<history::ClientId>> idle, unseen;  // by topic
+  std::map<std::string, std::vector<history::ClientId>> idle, silent, unseen;  // by topic
   for (const auto& [client, topics] : interests_) {
     for (const auto& [topic, interest] : topics) {
       if (is_counted(topic, client.value())) continue;
       if (interest.in_blackout) unseen[topic].push_back(client.value());
       if (interest.wrote ? !interest.idle.empty()
-                         : std::ranges::any_of(interest.idle, &IdleProcess::like_producer))
+                         : std::ranges::any_of(interest.idle, &IdleProcess::like_producer)) {
         idle[topic].push_back(client.value());
+      } else if (std::ranges::any_of(std::views::values(interest.partitions),
+                                     &Interest::Partition::stream_waits)) {
+        silent[topic].push_back(client.value());
+      }
     }
   }
   const auto add = [&](const auto& by_topic, std::string_view what) {
@@ -290,6 +295,8 @@ void UnsentWrites::add_given_up_to(
     }
   };
   add(idle, "closed while it could not reach a leader, and had written nothing in that time");
+  add(silent,
+      "was writing steadily when it lost a leader, and never wrote to that partition again");
   add(unseen, "starts again and again, and may have run while all brokers were down");
 }
 

@@ -34,6 +34,10 @@ class UnsentWrites {
   void left_waiting(NodeIndex client, const std::string& topic) {
     interests_[client][topic].idle.push_back({waiting_time(client), true});
   }
+  // It was writing steadily to the partition, and cannot reach the leader.
+  void stream_waits(NodeIndex client, const std::string& topic, PartitionIndex partition) {
+    interests_[client][topic].partitions[partition].stream_waits = true;
+  }
   // A process of the client may have started and ended while all brokers were down.
   void ran_unseen(NodeIndex client, const std::string& topic) {
     interests_[client][topic].in_blackout = true;
@@ -80,6 +84,7 @@ class UnsentWrites {
       std::optional<Instant> wrote;
       Periods unreached;  // since it last wrote
       Periods before_writes;
+      bool stream_waits = false;  // until its next write
     };
     std::map<PartitionIndex, Partition> partitions = {};
     std::vector<IdleProcess> idle = {};

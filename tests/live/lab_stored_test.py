@@ -7,7 +7,8 @@ import time
 import labs
 from lab_history_test import config, confluent_kafka
 from lab_kafka_python_test import kafka
-from labs import Lab, check, has, records, same
+from lab_retries_test import judged, stream_through_a_crash
+from labs import Lab, check, has, records, same, says, with_each
 from serving import PATIENCE_S, eventually
 
 
@@ -29,21 +30,59 @@ def test_a_duplicate_above_the_high_watermark_counts():
 
 
 def test_another_clients_acks_do_not_show_what_a_producer_gave_up():
-    with Lab() as lab:
+    with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
         lab.client('probe').produce(records(1))
-        shop = confluent_kafka.Producer(config(lab, 'shop', message_timeout_ms=2000,
-                                               reconnect_backoff_max_ms=300))
-        for i in range(300):
-            shop.produce('orders', str(i))
-            shop.poll(0)
-            time.sleep(0.04)
-            if i == 50:
-                shop.flush(PATIENCE_S)
-                lab.fault({'crash': 'brokers', 'for': '4s'})
-        shop.flush(PATIENCE_S)
+        check(stream_through_a_crash(lab, timeout_ms=1500, pause_s=0), 'no send has failed')
         for client, verdict in ('probe', 'inconclusive'), ('shop', 'pass'):
             has(lab.judge(expect={'at most': {'failed of client shop': 0},
                                   'at least': {f'acked of client {client}': 1}}), verdict=verdict)
+
+
+def stream(shop, count, **more):
+    for number in range(count):
+        shop.produce('orders', 'goods', str(number), **more)
+        time.sleep(0.05)
+
+
+@with_each('open', 'closed')
+def test_a_stream_that_ends_in_an_outage_leaves_failed_in_doubt(producer):
+    with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', message_timeout_ms=2000))
+        shop.list_topics('orders', PATIENCE_S)
+        stream(shop, 20)
+        same(shop.flush(PATIENCE_S), 0)
+        lab.fault({'crash': 'brokers'})
+        errors = []
+        stream(shop, 10, on_delivery=lambda error, _: errors.append(error))
+        same(shop.flush(PATIENCE_S), 0)
+        same(sum(map(bool, errors)), 10)
+        lab.heal()
+        lab.leader()
+        if producer == 'closed':
+            del shop
+        verdict = lab.judge(expect={'at most': {'failed': 0}})
+        has(verdict, verdict='inconclusive')
+        says(verdict['report'], 'it may have given up records')
+        has(lab.judge(expect={'at most': {'failed': 0}, 'at least': {'acked': 20}}), verdict='pass')
+
+
+@with_each((50, 'inconclusive'), (0, 'pass'))
+def test_the_end_of_a_stream_shows_a_gap_and_a_burst_does_not(case):
+    spacing_ms, verdict = case
+    with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', reconnect_backoff_max_ms=200))
+        shop.list_topics('orders', PATIENCE_S)
+        stream(shop, 20)
+        same(shop.flush(PATIENCE_S), 0)
+        lab.fault({'crash': 'brokers'})
+        time.sleep(4)
+        first_ms = int(time.time() * 1000) - 1000
+        for number in range(10):
+            shop.produce('orders', 'late', str(number), timestamp=first_ms + number * spacing_ms)
+        time.sleep(1)
+        lab.heal()
+        same(shop.flush(PATIENCE_S), 0)
+        same(judged(lab, {'failed': 0}), verdict)
 
 
 def test_a_request_that_reaches_the_re_created_topic_is_not_lost():

@@ -33,6 +33,14 @@ class Doubts(unittest.TestCase):
                 self.assertEqual(verdicts(replicas, time, **cluster), ('fail', 'inconclusive'),
                                  (cluster, replicas, time))
 
+    def test_an_expected_loss_that_the_sample_has_no_record_of(self):
+        case = {'topics': [{'name': 't', 'assignment': [[1]]}], 'clients': [load(1)],
+                'duration': '60s', 'expect': {'verdict': 'explained loss'}}
+        faults = [{'at': '10s', 'for': '2s', 'power loss': 'brokers'}]
+        self.assertTrue(run(**case, faults=faults)['as_expected'])
+        self.assertEqual(run('--sample', '100', **case, faults=faults)['verdict'], 'inconclusive')
+        self.assertEqual(run('--sample', '100', **case)['verdict'], 'pass')
+
     def test_a_damaged_replica_that_takes_over_from_another_leader(self):
         case = {'cluster': {'elr': False}, 'duration': '70s', 'clients': [load(10)],
                 'topics': [{'name': 't', 'assignment': [[1, 2, 3]],
