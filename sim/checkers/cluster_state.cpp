@@ -558,7 +558,8 @@ struct ClusterState::Folder {
   void operator()(const note::FaultBegan& n) const {
     ++self.counts_.faults;
     if (disturbs(n.kind)) ++node().disturbances;
-    if (static_cast<world::FaultKind>(n.kind) == world::FaultKind::kBitRot) node().rotten = true;
+    const bool rots = static_cast<world::FaultKind>(n.kind) == world::FaultKind::kBitRot;
+    if (rots && !std::exchange(node().rotten, true)) node().rotten_since = at.time;
   }
   void operator()(const note::FaultEnded& n) const {
     if (!disturbs(n.kind)) return;

@@ -398,7 +398,8 @@ struct NodeState : cluster::Broker {
   bool orderly = false;                    // the last one that ended had been asked to
   std::int32_t disturbances = 0;           // that go on: it is paused, slowed, or has a wrong clock
   std::optional<Instant> disturbed_until;  // when the last one ended
-  bool rotten = false;                // bits of its disk have flipped since that was last empty
+  bool rotten = false;  // bits of its disk have flipped since that was last empty
+  Instant rotten_since;
   std::vector<world::Disk::Rot> rot;  // where, as far as that is known
   std::optional<Cause> emptied;       // its disk, since it last registered
   std::optional<Cause> crashed;       // the same for an unclean stop

@@ -81,7 +81,8 @@ std::vector<PropertyResult> results_of(const ClusterState& state, const world::W
     for (const ExcuseUse& use : uses) {
       if (use.property != property.id) continue;
       result.tally.excuses[std::string(row_of(use.excuse).name)] += use.count;
-      if (safety && result.not_judged.empty() && never_ended(state, use)) {
+      if ((safety || use.excuse == Excuse::kLostQuorum) && result.not_judged.empty() &&
+          never_ended(state, use)) {
         result.not_judged = switched_off_text(use);
       }
     }

@@ -29,7 +29,7 @@ constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
               "Compaction may have removed the record. R18 checks the remaining records.",
               "Offsets that the log cleaner has processed; for G6, T5 and K7, by the time of the "
-              "commit or poll.",
+              "commit or poll. For K1 and K2, not a record that every replica still has.",
               "scenarios/loss/missed-deletion.json"},
     ExcuseRow{
         Excuse::kDeletedTopic, "deleted-topic",
@@ -76,13 +76,15 @@ constexpr std::array kExcuses = {
               "That process, until the timeout has passed again after the fault. For R18, as much "
               "time as the clocks differed.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot",
-              "R9 R16 R17 R18 R19 R20 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
-              "A bit flipped in a file of the replica.",
-              "That replica. R9 and R19 excuse one difference for each bit, R19 not for a bit that "
-              "is still in its segment. For R17, the age of the segment whose time index has the "
-              "bit. For K3 in a lab, its partition.",
-              "scenarios/excuses/bit-rot.json"},
+    ExcuseRow{
+        Excuse::kBitRot, "bit-rot",
+        "R9 R16 R17 R18 R19 R20 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
+        "A bit flipped in a file of the replica.",
+        "That replica; for a checkpoint file, all replicas of the broker from its next start. "
+        "R9 and R19 excuse one difference for each bit, R19 not for a bit that "
+        "is still in its segment. For R17, the age of the segment whose time index has the "
+        "bit. For K3 in a lab, its partition.",
+        "scenarios/excuses/bit-rot.json"},
     ExcuseRow{Excuse::kNoLeader, "no-leader", "R3 T3 L6 L7 L8 K2",
               "A partition has no leader at the end. L2 and the verdict report that.",
               "That partition, and the groups and transactions that wait for it.",

@@ -42,7 +42,10 @@ void Findings::explained(ExplainedLoss loss) {
     told->next = loss.next;
     return;
   }
-  if (explained_.size() < kExplainedMax) explained_.push_back(std::move(loss));
+  // A fault budget allows losses with acks=1, so they must not crowd out the first other one.
+  if (explained_.size() < kExplainedMax ||
+      (!loss.acks_one && std::ranges::all_of(explained_, &ExplainedLoss::acks_one)))
+    explained_.push_back(std::move(loss));
 }
 
 }  // namespace logarium::checkers

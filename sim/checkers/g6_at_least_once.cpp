@@ -43,9 +43,12 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
     const auto& reset = note.get<note::PositionReset>();
-    if (reset.from < reset.to && !reads_on_for_group(state, at.node, reset)) {
-      passed_over_[{group->ref, reset.partition}].push_back({reset.from, reset.to});
-    }
+    // Without a position it passes over nothing that the group has committed past before.
+    const Key key{group->ref, reset.partition};
+    const Offset from =
+        reset.from < Offset(0) && last_commits_.contains(key) ? last_commits_.at(key) : reset.from;
+    if (from < reset.to && !reads_on_for_group(state, at.node, reset))
+      passed_over_[key].push_back({from, reset.to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -74,6 +77,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     moved_.hear(state, commit, at.event);
     const PartitionState* records = state.find(commit.partition);
     if (records == nullptr || records->deleted) return;
+    last_commits_[{commit.group, commit.partition}] = commit.offset;
     const Span span{records->whole_from(at.event), commit.offset};
     Spans& spans = present_[{commit.group, commit.partition}];
     if (!spans.empty() && span.from <= spans.back().to) {
@@ -153,6 +157,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     for (Offset at = span.from; at < std::min(span.to, records.ghost_end); at += 1) {
       at = state.transactions().next_visible(records, at);
       if (at >= span.to || entry_at(records.ghost, at) == records.ghost.size()) continue;
+      findings.checked(kAtLeastOnce);
       scope.offset = at;
       const auto around = std::ranges::upper_bound(present, at, {}, &Span::to);
       const bool was_there = around != present.end() && around->from <= at;
@@ -175,6 +180,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
 
   std::map<Key, Spans> passed_over_;
   std::map<Key, Spans> present_;  // in the log when the group committed past them; ascending
+  std::map<Key, Offset> last_commits_;
   OperatorCommits moved_;
 };
 

@@ -13,6 +13,7 @@
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/operator_commits.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -80,12 +81,15 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
           leaps_.contains(reads.ref) ? leaps_.at(reads.ref) : std::vector<Leap>();
       for (auto [reset, end] = unvalidated_.equal_range(reads.ref); reset != end; ++reset)
         add_undetected(*partition, reset->second, std::nullopt, leaps);
-      const Case one{state, world, view, reads, *partition, leaps, moment, findings};
-      for (const Property& property :
-           {kLostWrite, kConsistentOffsets, kNoDuplicate, kIntactValues}) {
-        findings.checked(property, reads.read.size() + reads.unplaced.size());
-      }
-      if (moment.quiescent && moment.healed_wholly) findings.checked(kSeen, reads.readers.size());
+      const bool has_unmet = !reads.unmet.empty() && !reads.readers.empty();
+      const OffsetRanges kept = has_unmet ? kept_by_compaction(world, *partition) : OffsetRanges{};
+      const Case one{state, world, view, reads, *partition, leaps, kept, moment, findings};
+      const std::size_t read = reads.read.size() + reads.unplaced.size();
+      const std::size_t due = read + (has_unmet ? reads.unmet.size() : 0);
+      for (const Property& property : {kConsistentOffsets, kNoDuplicate, kIntactValues})
+        findings.checked(property, read);
+      findings.checked(kLostWrite, due);
+      if (moment.quiescent && moment.healed_wholly) findings.checked(kSeen, due);
       check_acked(one);
       check_conflicts(one);
       check_duplicates(one);
@@ -118,8 +122,14 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     const PartitionView& reads;
     const PartitionState& partition;
     const std::vector<Leap>& leaps;
+    const OffsetRanges& kept;  // by compaction
     const Moment& moment;
     Findings& findings;
+
+    [[nodiscard]] bool is_kept(Offset offset) const {
+      const auto at = std::ranges::upper_bound(kept, offset, {}, &OffsetRanges::value_type::second);
+      return at != kept.end() && at->first <= offset;
+    }
   };
 
   // A reset gives a position without a leader epoch. As in Kafka, the consumer cannot detect a
@@ -230,13 +240,14 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       // (KIP-320).
       const bool may_go_back = rewritten && !c.moment.quiescent && !c.moment.healed_since;
       if (there == kNoUid && !may_go_back && check_passed_over(c, record)) continue;
-      if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset))
+      if (c.is_kept(record.offset) ||
+          !excused(c, kSeen, c.partition.gone(record.offset), record.offset))
         unseen.push_back(record.offset);
     }
     check_unseen(c, unseen);
   }
   [[nodiscard]] std::optional<Excuse> why_passed_over(const Case& c, Offset offset) const {
-    if (offset < c.partition.compacted_below) return Excuse::kCompacted;
+    if (offset < c.partition.compacted_below && !c.is_kept(offset)) return Excuse::kCompacted;
     if (all_leapt(c, offset)) return Excuse::kPositionReset;
     const TransactionLedger& ledger = c.state.transactions();
     if (!ledger.of(c.partition).at(offset) && ledger.of(c.partition).holes.empty())
@@ -363,8 +374,8 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
         (retry == c.partition.ghost.size() || removal->second <= c.partition.ghost[retry].event)) {
       return Excuse::kRemoved;
     }
-    const auto excuse = out_of_sequence(c.state, c.partition, first);
-    return excuse ? excuse : out_of_sequence(c.state, c.partition, again);
+    const auto excuse = out_of_sequence(c.state, c.partition, again);
+    return excuse ? excuse : out_of_sequence(c.state, c.partition, first);
   }
   // Where a record of an idempotent producer was read first; others may repeat theirs.
   void check_duplicates(const Case& c) const {

@@ -10,9 +10,14 @@
 namespace logarium::checkers {
 namespace {
 
-bool takes_bytes(LossEvent::Kind kind) {
-  switch (kind) {
+bool takes_bytes(const PartitionState& partition, const LossEvent& loss) {
+  switch (loss.kind) {
     case LossEvent::Kind::kPowerLoss:
+      // It takes what was not synced, and may undo a truncation.
+      return loss.from < loss.held || std::ranges::any_of(partition.losses, [&](const auto& one) {
+               return one.kind == LossEvent::Kind::kTruncation && one.replica == loss.replica &&
+                      one.cause.event < loss.cause.event;
+             });
     case LossEvent::Kind::kWipe:
     case LossEvent::Kind::kRecoveryCut:
     case LossEvent::Kind::kMisread:
@@ -65,14 +70,14 @@ Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
     if (loss.kind == Kind::kLastKnownElection && !pending) since = cut.oldest_write;
   }
   for (const LossEvent& loss : partition.losses) {
-    const bool failure =
-        loss.replica && (takes_bytes(loss.kind) || loss.kind == Kind::kUncleanStop);
+    const bool stop = loss.kind == Kind::kUncleanStop || loss.kind == Kind::kPowerLoss;
+    const bool damages = takes_bytes(partition, loss);
+    const bool failure = loss.replica && (damages || stop);
     const bool of_election = loss.kind == Kind::kUncleanElection;
     if (failure && loss.over) continue;
     if (loss.cause.event < (of_election ? since : cut.oldest_write)) {
       // A leader with stale metadata commits with a follower that its restart has made ineligible.
       // A follower that never got the records explains nothing: they had too few copies.
-      const bool stop = loss.kind == Kind::kUncleanStop || loss.kind == Kind::kPowerLoss;
       const ReplicaState* copy =
           stop && !loss.rejoined ? partition.replica(*loss.replica) : nullptr;
       if (copy != nullptr && copy->log_end > cut.from && partition.protection.has(copy->id)) {
@@ -83,12 +88,12 @@ Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
     }
     out.causes.push_back(loss.cause);
     if (loss.over) continue;
-    if (failure && takes_bytes(loss.kind)) out.damaged.insert(*loss.replica);
+    if (failure && damages) out.damaged.insert(*loss.replica);
     if (failure && partition.protection.has(*loss.replica)) {
       out.stopped.insert(*loss.replica);
-      if (takes_bytes(loss.kind)) out.hit.insert(*loss.replica);
+      if (damages) out.hit.insert(*loss.replica);
     }
-    if (loss.replica == cut.leader && (takes_bytes(loss.kind) || loss.kind == Kind::kTruncation))
+    if (loss.replica == cut.leader && (damages || loss.kind == Kind::kTruncation))
       out.leader_shortened = partition.protection.has(cut.leader);
     if (loss.kind == Kind::kUncleanElection || loss.kind == Kind::kLastKnownElection)
       ++out.outsiders;
@@ -221,6 +226,14 @@ std::optional<LossFacts> facts_of(const ClusterState& state, const PartitionStat
   return out;
 }
 
+// A corrupt header in a follower takes no records away. It can only leave them with too few copies.
+bool misread_explains(const PartitionState& partition, const GhostCut& cut, bool has_other_cause) {
+  if (!partition.misled()) return false;
+  const Misread& misread = *partition.misread;
+  return misread.replica == cut.leader || misread.spread ||
+         (!has_other_cause && partition.protection.has(misread.replica));
+}
+
 }  // namespace
 
 std::string replicas_text(std::size_t count) {
@@ -299,8 +312,10 @@ LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                              leader == nullptr ? world::NodeIndex() : leader->node,
                              fmt::format("{} became leader in leader epoch {}{}",
                                          name_of(cut.leader), cut.leader_epoch.value(), lacks)});
-  if (partition.misled()) return {true, partition.misread->what(), std::move(failures.causes)};
-  if (const std::optional<LossFacts> facts = facts_of(state, partition, cut, failures)) {
+  const std::optional<LossFacts> facts = facts_of(state, partition, cut, failures);
+  if (misread_explains(partition, cut, facts.has_value()))
+    return {true, partition.misread->what(), std::move(failures.causes)};
+  if (facts) {
     // The search for a remedy assumes that min.insync.replicas was in force.
     const bool weakened = !facts->failure.empty() && protected_copies(partition) < facts->min_isr;
     return {true, failure_text(*facts), std::move(failures.causes),

@@ -277,10 +277,11 @@ bool NodeState::rot_in(const PartitionState& partition) const {
       partition.ref == kMetadataPartition ? std::string(kMetadataTopic) : partition.promise.name;
   if (!rotten || rot.empty() || name.empty()) return rotten;
   const std::string folder = fmt::format("/{}-{}/", name, partition.ref.partition.value());
-  return std::any_of(rot.begin(), rot.end(), [&folder](const world::Disk::Rot& one) {
+  return std::any_of(rot.begin(), rot.end(), [&](const world::Disk::Rot& one) {
     // A producer snapshot has a CRC, so recovery must notice the bit.
     if (one.path.ends_with(".snapshot")) return false;
-    const bool shared = one.path.ends_with("offset-checkpoint");
+    // A broker reads its checkpoints only when it starts.
+    const bool shared = one.path.ends_with("offset-checkpoint") && started >= rotten_since;
     return shared || ("/" + one.path).find(folder) != std::string::npos;
   });
 }

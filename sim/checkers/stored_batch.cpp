@@ -1,5 +1,7 @@
 #include "sim/checkers/stored_batch.hpp"
 
+#include <algorithm>
+
 #include "engine/log/paths.hpp"
 #include "engine/protocol/records.hpp"
 #include "engine/replica/manager.hpp"
@@ -33,6 +35,28 @@ std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const 
     at += static_cast<std::int64_t>(head->batch_bytes);
   }
   return std::nullopt;
+}
+
+// A replica that copies a part of the log again may get back records that its cleaner had removed.
+Offset never_copied_again(const PartitionState& partition) {
+  using enum LossEvent::Kind;
+  Offset below = partition.compacted_below;
+  for (const LossEvent& loss : partition.losses) {
+    if (loss.cause.event < partition.compactions.begin()->second) continue;
+    if (loss.kind == kWipe || loss.kind == kRecoveryCut) return Offset(0);
+    if (loss.kind == kPowerLoss || loss.kind == kTruncation) below = std::min(below, loss.from);
+  }
+  return below;
+}
+
+OffsetRanges in_both(const OffsetRanges& one, const OffsetRanges& other) {
+  OffsetRanges out;
+  for (auto a = one.begin(), b = other.begin(); a != one.end() && b != other.end();) {
+    const Offset from = std::max(a->first, b->first), next = std::min(a->second, b->second);
+    if (from < next) out.emplace_back(from, next);
+    ++(a->second < b->second ? a : b);
+  }
+  return out;
 }
 
 }  // namespace
@@ -92,6 +116,38 @@ bool compaction_removed(const world::World& world, const PartitionState& partiti
     if (!kept) return true;
   }
   return !kept;
+}
+
+OffsetRanges kept_by_compaction(const world::World& world, const PartitionState& partition) {
+  if (partition.compactions.empty() || !partition.cuts.empty() || partition.misread ||
+      partition.assignments.size() > 1)
+    return {};
+  const Offset below = never_copied_again(partition);
+  std::optional<OffsetRanges> common;
+  for (const ReplicaState& replica : partition.states) {
+    const log::Log* log = log_of(world, replica.node, partition.ref);
+    OffsetRanges own;
+    const auto add = [&](Offset from, Offset next) {
+      from = std::max(from, partition.ghost_start), next = std::min(next, below);
+      if (from >= next) return;
+      if (own.empty() || own.back().second != from) own.emplace_back(from, next);
+      own.back().second = next;
+    };
+    const auto take = [&](const protocol::Batch& batch) {
+      if (batch.record_count == batch.next_offset() - batch.base_offset) {
+        add(batch.base_offset, batch.next_offset());
+      } else if (batch.readable()) {
+        protocol::RecordReader reader(batch);
+        for (protocol::RecordView one; reader.next(one);) add(one.offset, one.offset + 1);
+      }
+      return true;
+    };
+    if (log == nullptr || !log->ready() ||
+        !read_log(world.files(replica.node), *log, log->log_start(), below, take))
+      return {};
+    common = common ? in_both(*common, own) : std::move(own);
+  }
+  return std::move(common).value_or(OffsetRanges{});
 }
 
 Offset highest_start(const ClusterState& state, NodeIndex node, const log::Log& log) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "engine/protocol/batch.hpp"
 #include "sim/checkers/cluster_state.hpp"
@@ -36,6 +37,12 @@ namespace logarium::checkers {
 // replica can show.
 [[nodiscard]] bool compaction_removed(const world::World& world, const PartitionState& partition,
                                       Offset offset, std::optional<workload::Uid> uid = {});
+
+// The records below `compacted_below` that no replica's cleaner can have removed, as ascending
+// ranges [from, next). Empty when the replicas cannot show that.
+using OffsetRanges = std::vector<std::pair<Offset, Offset>>;
+[[nodiscard]] OffsetRanges kept_by_compaction(const world::World& world,
+                                              const PartitionState& partition);
 
 // The highest start that the server's log has had. As in Kafka, a crash may bring back records
 // below it, whose leader epochs are forgotten.

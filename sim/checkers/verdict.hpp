@@ -53,7 +53,14 @@ struct PropertyResult {
   std::string_view id;
   Tally tally;
   bool violated = false;
-  std::string not_judged;  // why a safety property that applied has no answer; else empty
+  std::string not_judged;  // why a property was switched off, which makes the run inconclusive
+
+  // Excuses that end leave the verdict alone, even if they cover every check.
+  [[nodiscard]] std::string_view status() const {
+    if (violated) return "violated";
+    if (not_judged.empty() && tally.checked == 0) return "did not apply";
+    return not_judged.empty() && tally.excused() < tally.checked ? "held" : "not judged";
+  }
 };
 
 // One step of an explanation: what happened, where and when.

@@ -350,10 +350,12 @@ class FateFinder {
 
   // Whether compaction may have removed it before the reader came by.
   bool compacted(Offset offset, Offset& end) const {
-    const auto whole = std::ranges::upper_bound(reading_.passed_whole, offset, {}, &Range::next);
-    if (whole != reading_.passed_whole.end() && !below(offset, whole->from, end) &&
-        below(offset, whole->next, end))
-      return false;
+    for (const std::vector<Range>* ranges : {&reading_.passed_whole, &log_.kept}) {
+      const auto whole = std::ranges::upper_bound(*ranges, offset, {}, &Range::next);
+      if (whole != ranges->end() && !below(offset, whole->from, end) &&
+          below(offset, whole->next, end))
+        return false;
+    }
     return below(offset, log_.compacted_below, end);
   }
 

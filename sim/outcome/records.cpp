@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 #include "sim/impact/evidence.hpp"
 #include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
@@ -234,10 +235,14 @@ std::string_view to_string(history::Skip reason) {
 void account_for_records(Outcome& outcome, const Run& run, const Evidence& evidence) {
   const history::History& history = run.history();
   history::Accounts accounts = history::account(history, [&](PartitionRef ref) {
-    const bool wanted = evidence.covers(history.partitions().at(ref).topic);
-    return wanted
-               ? std::optional(read_back(run.suite().state(), run.clients(), ref, evidence.split))
-               : std::nullopt;
+    std::optional<history::Log> log;
+    if (!evidence.covers(history.partitions().at(ref).topic)) return log;
+    log = read_back(run.suite().state(), run.clients(), ref, evidence.split);
+    const checkers::PartitionState* partition = run.suite().state().find(ref);
+    if (partition == nullptr || history.partitions().at(ref).readings.empty()) return log;
+    for (const auto& [from, next] : checkers::kept_by_compaction(run.world(), *partition))
+      log->kept.push_back({{}, from, next});
+    return log;
   });
   for (std::size_t i = 0; i < accounts.writers.size(); ++i) {
     const history::Writer& writer = history.writers()[i];

@@ -80,16 +80,10 @@ Json unavailable_json(const Outcome& outcome, const checkers::Unavailability& un
           {"causes", causes_json(outcome, unavailable.causes)}};
 }
 
-std::string_view status_of(const checkers::PropertyResult& result) {
-  if (result.violated) return "violated";
-  if (!result.not_judged.empty()) return "not judged";
-  return result.tally.checked > 0 ? "held" : "did not apply";
-}
-
 Json properties_json(const Outcome& outcome) {
   Json out = Json::object();
   for (const checkers::PropertyResult& one : outcome.properties) {
-    out[std::string(one.id)] = {{"status", status_of(one)},
+    out[std::string(one.id)] = {{"status", one.status()},
                                 {"checked", one.tally.checked},
                                 {"excused", one.tally.excused()},
                                 {"excuses", one.tally.excuses}};

@@ -109,9 +109,7 @@ std::string mirror_checks_text(const Outcome& outcome) {
   for (const checkers::PropertyResult& result : outcome.properties) {
     const std::uint64_t excused = result.tally.excused();
     parts.push_back(fmt::format("{} {}{}", result.id,
-                                result.violated            ? "was violated"
-                                : result.tally.checked > 0 ? "held"
-                                                           : "did not apply",
+                                result.violated ? "was violated" : result.status(),
                                 excused == 0 ? "" : fmt::format(" ({} excused)", excused)));
   }
   return fmt::format("\nChecks   {}\n", fmt::join(parts, ", "));

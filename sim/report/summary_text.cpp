@@ -214,19 +214,17 @@ std::vector<std::string> counts_line(const Outcome& outcome, scenario::Count::Tr
 
 std::vector<std::string> checks_line(const Outcome& outcome) {
   if (outcome.properties.empty()) return {};
-  std::int64_t held = 0, violated = 0, unjudged = 0, idle = 0, excused = 0;
+  std::map<std::string_view, std::int64_t> with;  // by status
+  std::int64_t excused = 0;
   for (const checkers::PropertyResult& one : outcome.properties) {
-    ++(one.violated              ? violated
-       : !one.not_judged.empty() ? unjudged
-       : one.tally.checked > 0   ? held
-                                 : idle);
+    ++with[one.status()];
     excused += static_cast<std::int64_t>(one.tally.excused());
   }
   return {Figures()
-              .always(held, "properties held")
-              .if_any(violated, "violated")
-              .if_any(unjudged, "not judged")
-              .if_any(idle, "did not apply")
+              .always(with["held"], "properties held")
+              .if_any(with["violated"], "violated")
+              .if_any(with["not judged"], "not judged")
+              .if_any(with["did not apply"], "did not apply")
               .if_any(excused, excused == 1 ? "check excused" : "checks excused")
               .text()};
 }
