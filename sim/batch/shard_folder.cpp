@@ -63,7 +63,9 @@ Result<> ShardFolder::open(const std::string& script_text) {
     if (entry.path().extension() != ".results") continue;
     const Result<explore::ResultsFile> file = explore::ResultsFile::read(entry.path());
     const std::string why = file ? explore::differs(file.value().of(), job_.of) : "";
-    if (!why.empty()) return Error{why + "; choose another folder"};
+    if (!why.empty())
+      return Error{
+          fmt::format("{} {}; choose another folder", entry.path().filename().string(), why)};
   }
   if (const Result<> written = write_text(script(), script_text); !written) return written;
   return write_text(scenario(), job_.of.scenario);

@@ -78,7 +78,7 @@ class SlurmSweep {
     ShardState state;
     std::optional<std::uint64_t> job;  // while it is in the queue
     std::uint64_t done_before = 0;     // that job
-    std::uint32_t in_vain = 0;
+    std::uint32_t in_vain = 0, damaged = 0;
   };
 
   // False when it was interrupted.
@@ -126,6 +126,8 @@ class SlurmSweep {
     if (state) return;
     options_.say(state.error().message + "; the shard starts over");
     folder_.set_aside(shard);
+    // A shard whose file is damaged again and again makes no progress.
+    if (++shards_[shard].damaged <= SlurmOptions::kAttemptsMax) shards_[shard].done_before = 0;
   }
 
   void left_queue(std::uint32_t shard) {
@@ -212,7 +214,8 @@ class SlurmSweep {
       sum.failed += one.state.failed;
       sum.inconclusive += one.state.inconclusive;
     }
-    options_.progress(sum, known_);
+    // The failures of running shards are not counted yet, so the last line waits for the merge.
+    if (sum.done < job_.seeds.size()) options_.progress(sum, known_);
   }
 
   const ShardJob& job_;

@@ -42,6 +42,12 @@ bool scheduler_options_fit(const SweepVerb& verb) {
     return false;
   }
   for (const std::string& option : verb.sbatch) {
+    constexpr std::array<std::string_view, 8> kOwn = {"--array", "-a", "--output",  "-o",
+                                                      "--chdir", "-D", "--requeue", "--open-mode"};
+    if (std::ranges::any_of(kOwn, [&](std::string_view one) { return option.starts_with(one); })) {
+      complain(fmt::format("sweep: note: --sbatch {} has no effect; the sweep sets that itself",
+                           printable(option)));
+    }
     // Any other word would be taken for the script.
     if (option.starts_with('-') && option != "-" && option != "--") continue;
     complain(
@@ -53,9 +59,9 @@ bool scheduler_options_fit(const SweepVerb& verb) {
   return true;
 }
 
-std::string sweep_id(const explore::ResultsOf& of, explore::SeedRange seeds) {
-  return to_hex(
-      hash_text(fmt::format("{} {}..{} {}", of.fingerprint, seeds.first, seeds.last, of.scenario)));
+std::string sweep_id(const explore::ResultsOf& of, explore::SeedRange seeds, bool timed) {
+  return to_hex(hash_text(fmt::format("{} {}..{} {}{}", of.fingerprint, seeds.first, seeds.last,
+                                      of.scenario, timed ? "" : " to the end")));
 }
 
 batch::ShardJob shard_job(const SweepVerb& verb, explore::SeedRange seeds, explore::ResultsOf of) {
@@ -97,12 +103,12 @@ ExitCode print_manifest(const SweepVerb& verb, const batch::ShardJob& job) {
     return ExitCode::kBadInput;
   }
   if (!print(manifest.value().yaml)) return ExitCode::kOwnFailure;
-  complain(
-      fmt::format("sweep: create the Job {} with `kubectl create -f`; when it has ended, run "
-                  "this in its volume: logarium sweep merge{}{} {}/*.results",
-                  manifest.value().name, verb.coverage ? " --coverage" : "",
-                  verb.results.empty() ? "" : " --id " + sweep_id(job.of, job.seeds),
-                  printable(shell_word(manifest.value().folder))));
+  complain(fmt::format(
+      "sweep: create the Job {} with `kubectl create -f`; when it has ended, run "
+      "this in its volume: logarium sweep merge{}{} {}/*.results",
+      manifest.value().name, verb.coverage ? " --coverage" : "",
+      verb.results.empty() ? "" : " --id " + sweep_id(job.of, job.seeds, !verb.time.empty()),
+      printable(shell_word(manifest.value().folder))));
   return ExitCode::kAsExpected;
 }
 

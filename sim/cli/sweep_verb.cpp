@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <variant>
@@ -114,10 +115,11 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
     Result<explore::ResultsFile> file = explore::ResultsFile::open(verb.results, of);
     if (!file) {
       complain("sweep: --results " + file.error().message);
-      // Nobody may see a scheduled shard fail. With an empty file of this sweep in the folder,
+      // Nobody may see a Kubernetes pod fail. With an empty file of this sweep in the folder,
       // `merge` refuses the files of an earlier one.
-      if (!verb.origin_path.empty())
-        (void)explore::ResultsFile::open(sweep_id(of, plan.seeds) + ".results", of);
+      // NOLINTNEXTLINE(concurrency-mt-unsafe)
+      if (!verb.origin_path.empty() && std::getenv("JOB_COMPLETION_INDEX") != nullptr)
+        (void)explore::ResultsFile::open(sweep_id(of, plan.seeds, true) + ".results", of);
       // What is there and may be written holds something else.
       const bool writable = ::access(verb.results.c_str(), W_OK) == 0;
       return writable ? ExitCode::kBadInput : ExitCode::kOwnFailure;
@@ -158,7 +160,10 @@ void note_changed_scenario(const explore::ResultsOf& of) {
 bool holds_sweep(const explore::ResultsFile& file, const std::string& id) {
   const auto parts = file.parts();
   return parts && std::ranges::any_of(parts.value(), [&](const explore::ResultsPart& part) {
-           return sweep_id(file.of(), {part.first, part.last}) == id;
+           const auto fits = [&](bool timed) {
+             return sweep_id(file.of(), {part.first, part.last}, timed) == id;
+           };
+           return fits(true) || (part.ended != to_string(explore::Stopped::kTime) && fits(false));
          });
 }
 
@@ -181,8 +186,8 @@ ExitCode sweep(const SweepVerb& verb) {
   const explore::ResultsOf of =
       explore::results_of(*model, verb.origin_path.empty() ? verb.scenario : verb.origin_path,
                           verb.origin_arguments + arguments_of(verb.settings, verb.rules_on));
-  if (verb.scheduler == "kubernetes") return print_manifest(verb, shard_job(verb, plan->seeds, of));
   print_notices("sweep", {&*model});
+  if (verb.scheduler == "kubernetes") return print_manifest(verb, shard_job(verb, plan->seeds, of));
   Progress progress(plan->shard.size(plan->seeds), "seeds");
   const Interrupt interrupt;
   auto swept = verb.scheduler.empty()
@@ -210,13 +215,13 @@ ExitCode merge(const MergeVerb& verb) {
   for (const std::string& path : verb.files) {
     Result<explore::ResultsFile> file = explore::ResultsFile::read(path);
     if (!file) return refuse(file.error().message);
+    if (verb.id && !holds_sweep(file.value(), *verb.id)) {
+      return refuse(fmt::format(
+          "--id: no shard of that sweep has written {}; it is from another scenario, other seeds, "
+          "another version of the program, or a sweep with --time",
+          printable(path)));
+    }
     files.emplace_back(std::move(file).value());
-  }
-  const auto is_wanted = [&verb](const auto& one) { return holds_sweep(one.file(), *verb.id); };
-  if (verb.id && std::ranges::none_of(files, is_wanted)) {
-    return refuse(
-        "--id: no shard of that sweep has run; the files have another scenario, other seeds or "
-        "another version of the program");
   }
   Result<explore::SweepResult> merged = explore::merge(files);
   if (!merged) return refuse(merged.error().message);

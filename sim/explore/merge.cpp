@@ -10,6 +10,7 @@
 
 #include "engine/base/digest.hpp"
 #include "engine/base/ensure.hpp"
+#include "engine/base/printable.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -200,6 +201,11 @@ Result<SweepResult> merge(std::vector<KeptResults>& files) {
   const std::uint64_t wanted = to_failure ? count_up_to(ranges, out.done.back()) : out.asked;
   out.missing = lost_results(parts.value(), seeds);
   if (parts.value().empty()) out.missing = "the sweep was killed before its first seed";
+  for (const Part& part : parts.value()) {
+    if (out.seeds == wanted || !part.ended.starts_with(Part::kOutOfMemory)) continue;
+    out.out_of_memory = printable(part.ended.substr(Part::kOutOfMemory.size()));
+    out.missing = "an error ended the sweep";
+  }
   if (out.missing.empty() && out.seeds < wanted) {
     out.missing = missing_parts(parts.value(), seeds);
     const bool timed = ended_by(parts.value(), Stopped::kTime);

@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/result.hpp"
@@ -41,6 +42,9 @@ struct ResultsPart {
   std::uint32_t shard = 1, shards = 1;
   std::string ended;  // empty: it was killed, or goes on
   friend bool operator==(const ResultsPart&, const ResultsPart&) = default;
+
+  // `ended` begins with this if a seed ran out of memory. The message follows.
+  static constexpr std::string_view kOutOfMemory = "out of memory: ";
 };
 
 struct KeptResult {

@@ -50,16 +50,18 @@ class Sweeping {
     enter(one);
   }
 
-  SweepResult finish(bool complete) {
+  SweepResult finish(bool complete, std::string out_of_memory = {}) {
+    result_.out_of_memory = std::move(out_of_memory);
     result_.complete = complete;
     result_.sort();
     if (result_.stopped == Stopped::kTime || result_.stopped == Stopped::kInterrupted) add_saved();
     const bool broke_off = (!complete || result_.trouble) && result_.seeds < size_;
     if (broke_off && result_.stopped != Stopped::kFailure) name_missing();
     const bool ended = complete && result_.stopped != Stopped::kInterrupted;
-    if (options_.kept != nullptr && ended && !result_.trouble) {
-      keep(options_.kept->file().add(part(to_string(result_.stopped))));
-    }
+    if (options_.kept == nullptr || result_.trouble) return std::move(result_);
+    if (ended) keep(options_.kept->file().add(part(to_string(result_.stopped))));
+    if (const std::string& why = result_.out_of_memory; !why.empty())
+      keep(options_.kept->file().add(part(std::string(ResultsPart::kOutOfMemory) + why)));
     return std::move(result_);
   }
 
@@ -247,9 +249,7 @@ SweepResult sweep(const scenario::Model& model, const SweepOptions& options) {
                                     [&sweeping](const SeedResult& one) { sweeping.take(one); }));
   } catch (const std::bad_alloc& failure) {
     // The seeds that are done are still worth a report.
-    SweepResult result = sweeping.finish(false);
-    result.out_of_memory = run::memory_advice(failure);
-    return result;
+    return sweeping.finish(false, run::memory_advice(failure));
   }
 }
 
