@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -22,6 +23,10 @@ ChunkReader::ChunkReader(Loop& loop, int fd, Callbacks callbacks)
 }
 
 ChunkReader::~ChunkReader() {
+  if (thread_.joinable()) stop();
+}
+
+bool ChunkReader::stop() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
@@ -30,6 +35,10 @@ ChunkReader::~ChunkReader() {
   const std::uint64_t one = 1;
   ENSURE(::write(wake_.get(), &one, sizeof one) == sizeof one);
   thread_.join();
+  callbacks_.reset();
+  const auto posted = posted_.lock();
+  int waiting = 0;
+  return (posted && !posted->empty()) || (::ioctl(fd_, FIONREAD, &waiting) == 0 && waiting != 0);
 }
 
 void ChunkReader::next() {
@@ -78,6 +87,7 @@ bool ChunkReader::read_one() {
   }
   chunk.resize(static_cast<std::size_t>(got));
   auto shared = std::make_shared<std::vector<std::byte>>(std::move(chunk));
+  posted_ = shared;
   loop_.post([callbacks, shared] {
     if (const auto alive = callbacks.lock()) alive->on_chunk(std::move(*shared));
   });

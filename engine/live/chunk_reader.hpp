@@ -39,6 +39,8 @@ class ChunkReader {
   ChunkReader& operator=(const ChunkReader&) = delete;
 
   void next();
+  // Stops reading. True if the descriptor has or had bytes that no callback got.
+  bool stop();
 
  private:
   void work();
@@ -49,8 +51,9 @@ class ChunkReader {
 
   Loop& loop_;
   int fd_;
-  std::shared_ptr<const Callbacks> callbacks_;  // null once the reader is gone
-  OwnedFd wake_;                                // an eventfd that ends await_bytes()
+  std::shared_ptr<const Callbacks> callbacks_;    // null once the reader is gone
+  OwnedFd wake_;                                  // an eventfd that ends await_bytes()
+  std::weak_ptr<std::vector<std::byte>> posted_;  // the last chunk; empty once a callback has it
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;

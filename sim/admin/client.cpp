@@ -198,6 +198,33 @@ Result<std::vector<NodeId>> Client::brokers() {
   return nodes;
 }
 
+Attempt Client::try_ask_coordinators(const MessageRef& request, const std::string& topic,
+                                     std::string_view what,
+                                     const std::function<Attempt(NodeId, const MessageRef&)>& use) {
+  const auto all = brokers();
+  if (!all) return all.error();
+  // A broker lists nothing of a partition until it learns that it leads it, and returns no error.
+  std::map<std::int32_t, bool> claimed;  // by partition
+  for (const NodeId broker : all.value()) {
+    Attempt made = try_ask(metadata_request(topic), broker, [&](const MessageRef& view) -> Attempt {
+      for (const auto& one : protocol::as<MetadataResponse>(view).topics) {
+        for (const auto& partition : one.partitions)
+          claimed[partition.partition_index] |= partition.leader_id == broker.value();
+      }
+      return Ok{};
+    });
+    if (std::holds_alternative<Ok>(made))
+      made = try_ask(request, broker, std::bind_front(use, broker));
+    if (!std::holds_alternative<Ok>(made)) return made;
+  }
+  for (const auto& [partition, led] : claimed) {
+    if (led) continue;
+    return Retry{
+        fmt::format("some {} have no coordinator: {}-{} has no leader", what, topic, partition)};
+  }
+  return Ok{};
+}
+
 Result<NodeId> Client::coordinator_of(const std::string& key, KeyType type) {
   auto request = std::make_shared<protocol::FindCoordinatorRequest>();
   // In either form: which one is sent depends on the version.

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -64,6 +65,11 @@ class Client {
   // One attempt with brief_timeout(): what `use` makes of the response, or Retry without one.
   [[nodiscard]] Attempt try_ask(MessageRef request, NodeId broker,
                                 const std::function<Attempt(const MessageRef&)>& use);
+  // One attempt to list the groups or transactions of all brokers. Retry: a partition of their
+  // internal `topic` has no leader, so the list would be incomplete.
+  [[nodiscard]] Attempt try_ask_coordinators(
+      const MessageRef& request, const std::string& topic, std::string_view what,
+      const std::function<Attempt(NodeId, const MessageRef&)>& use);
   // Repeats the attempt while it returns Retry before `until`. After that the error is the last
   // obstacle, or what `give_up` makes of it.
   [[nodiscard]] Result<> retry(Clock::time_point until, const std::function<Attempt()>& attempt,

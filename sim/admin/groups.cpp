@@ -142,15 +142,9 @@ Result<std::vector<std::string>> list_groups(Client& admin) {
     return Error{text};
   };
   const auto done = admin.retry(admin.deadline() - Client::kPause, [&]() -> Attempt {
-    const auto brokers = admin.brokers();
-    if (!brokers) return brokers.error();
     names.clear();
-    for (const NodeId broker : brokers.value()) {
-      Attempt made = admin.try_ask(std::make_shared<protocol::ListGroupsRequest>(), broker,
-                                   std::bind_front(take, broker));
-      if (!std::holds_alternative<Ok>(made)) return made;
-    }
-    return Ok{};
+    return admin.try_ask_coordinators(std::make_shared<protocol::ListGroupsRequest>(),
+                                      kOffsetsTopic, "groups", take);
   });
   if (!done) return done.error();
   return std::vector<std::string>(names.begin(), names.end());

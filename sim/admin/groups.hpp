@@ -29,12 +29,14 @@ struct GroupFacts : protocol::DescribeGroupsResponse::DescribedGroup {
   std::vector<std::string> protocols = {};  // the same of each member
 };
 
+inline constexpr const char* kOffsetsTopic = "__consumer_offsets";
+
 // What a coordinator's response says of the group as a whole.
 [[nodiscard]] protocol::ErrorCode group_error(const Message& response);
 // From a response to DescribeGroups or ConsumerGroupDescribe; empty when it describes no group.
 [[nodiscard]] std::optional<GroupFacts> group_facts(const Message& response);
 
-// The names of all groups, sorted. Asks again while a broker loads its groups.
+// The names of all groups, sorted. Asks again while a coordinator loads or is missing.
 [[nodiscard]] Result<std::vector<std::string>> list_groups(Client& admin);
 
 // Empty: there is no such group.

@@ -69,38 +69,16 @@ void sort_by_id(std::vector<Transaction>& all) {
 }
 
 Attempt try_list(Client& admin, const MessageRef& request, std::vector<ListedTransaction>& out) {
-  const auto brokers = admin.brokers();
-  if (!brokers) return brokers.error();
-  // A broker lists nothing of a partition until it learns that it leads it, and tells no error.
-  const auto metadata = metadata_request(kStateTopic);
-  std::map<std::int32_t, bool> claimed;  // by partition of the state topic
-  for (const NodeId broker : brokers.value()) {
-    Attempt made = admin.try_ask(metadata, broker, [&](const MessageRef& view) -> Attempt {
-      for (const auto& topic : protocol::as<protocol::MetadataResponse>(view).topics) {
-        for (const auto& partition : topic.partitions) {
-          claimed[partition.partition_index] |= partition.leader_id == broker.value();
-        }
-      }
-      return Ok{};
-    });
-    if (!succeeded(made)) return made;
-    made = admin.try_ask(request, broker, [&](const MessageRef& answer) -> Attempt {
-      const auto& told = protocol::as<protocol::ListTransactionsResponse>(answer);
-      if (told.error_code != ErrorCode::kNone) {
-        return attempt_failed(fmt::format("broker {} cannot list its transactions", broker.value()),
-                              told.error_code);
-      }
-      for (const auto& transaction : told.transaction_states) out.push_back({broker, transaction});
-      return Ok{};
-    });
-    if (!succeeded(made)) return made;
-  }
-  for (const auto& [partition, led] : claimed) {
-    if (led) continue;
-    return Retry{fmt::format("some transactions have no coordinator: {}-{} has no leader",
-                             kStateTopic, partition)};
-  }
-  return Ok{};
+  const auto take = [&out](NodeId broker, const MessageRef& answer) -> Attempt {
+    const auto& told = protocol::as<protocol::ListTransactionsResponse>(answer);
+    if (told.error_code != ErrorCode::kNone) {
+      return attempt_failed(fmt::format("broker {} cannot list its transactions", broker.value()),
+                            told.error_code);
+    }
+    for (const auto& transaction : told.transaction_states) out.push_back({broker, transaction});
+    return Ok{};
+  };
+  return admin.try_ask_coordinators(request, kStateTopic, "transactions", take);
 }
 
 Attempt locate(Client& admin, const ReplicaScope& scope, ByBroker& out) {

@@ -73,8 +73,10 @@ void read_numbers_as_decimal(CLI::App& app) {
     const std::string type = option->get_type_name().substr(0, option->get_type_name().find(':'));
     if (type != "INT" && type != "UINT" && type != "N") continue;
     option->transform([](std::string text) {
-      if (text.find_first_not_of("0123456789") != std::string::npos || text.empty()) return text;
-      return text.substr(std::min(text.find_first_not_of('0'), text.size() - 1));
+      const std::size_t sign = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
+      if (text.find_first_not_of("0123456789", sign) != std::string::npos) return text;
+      while (text.size() > sign + 1 && text[sign] == '0') text.erase(sign, 1);
+      return text;
     });
   }
   for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; }))

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
@@ -278,29 +279,35 @@ Task<std::optional<Cluster::Group>> Cluster::group(const std::string& id) {
   co_return found;
 }
 
+// A retry asks all brokers again, as groups may have moved.
 Task<std::vector<std::string>> Cluster::group_ids() {
-  const MetadataRef all = co_await brokers();
+  const MessageRef lookup = admin::metadata_request(admin::kOffsetsTopic);
   const MessageRef request = std::make_shared<protocol::ListGroupsRequest>();
-  std::vector<std::string> ids;
-  const Clock::time_point until = deadline();
-  for (std::size_t i = 0; i < all->brokers.size();) {
-    const NodeId broker(all->brokers[i].node_id);
-    const MessageRef response = co_await read(request, broker);
-    const auto& told = protocol::as<protocol::ListGroupsResponse>(response);
-    if (protocol::is_retriable(told.error_code) && Clock::now() < until) {
-      co_await pause(upstream_.loop, kRetryPause);
-      continue;
+  const auto lacks_leader = [](const TopicFacts& topic) {
+    return std::ranges::contains(topic.partitions, -1, &PartitionFacts::leader_id);
+  };
+  for (const Clock::time_point until = deadline();;) {
+    const MetadataRef all = co_await metadata(lookup);
+    ErrorCode error = std::ranges::any_of(all->topics, lacks_leader)
+                          ? ErrorCode::kCoordinatorNotAvailable
+                          : ErrorCode::kNone;
+    std::set<std::string> ids;
+    for (std::size_t i = 0; i < all->brokers.size() && error == ErrorCode::kNone; ++i) {
+      const admin::Call ask{request, NodeId(all->brokers[i].node_id), brief_timeout()};
+      const Outcome outcome = co_await call(ask);
+      error = outcome->error;
+      if (error != ErrorCode::kNone) break;
+      const auto& told = protocol::as<protocol::ListGroupsResponse>(outcome->response);
+      error = told.error_code;
+      for (const auto& listed : told.groups) {
+        const std::string& type = listed.protocol_type;
+        if (type.empty() || type == protocol::kConsumerProtocolType) ids.insert(listed.group_id);
+      }
     }
-    if (told.error_code != ErrorCode::kNone) co_return failure(told.error_code, *request);
-    for (const auto& listed : told.groups) {
-      const std::string& type = listed.protocol_type;
-      if (type.empty() || type == protocol::kConsumerProtocolType) ids.push_back(listed.group_id);
-    }
-    ++i;
+    if (error == ErrorCode::kNone) co_return std::vector<std::string>(ids.begin(), ids.end());
+    if (!protocol::is_retriable(error) || Clock::now() >= until) co_return failure(error, *request);
+    co_await pause(upstream_.loop, kRetryPause);
   }
-  std::ranges::sort(ids);
-  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-  co_return ids;
 }
 
 Task<std::map<TopicPartition, Cluster::Committed>> Cluster::committed(const std::string& group) {

@@ -88,7 +88,7 @@ struct ConsumeVerb {
   std::optional<std::string> group;       // reads as a member of it
   std::optional<std::string> include;     // a group's topics, as a pattern, in place of `topic`
   std::optional<std::int32_t> partition;  // empty: all
-  std::string offset = "latest";          // earliest, latest, or with `partition` a number
+  std::optional<std::string> offset;      // earliest, latest, or with `partition` a number
   bool from_beginning = false;            // the same as earliest
   std::optional<std::int64_t> max_messages;
   bool exit_at_end = false;  // ends at what was the end when it began

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/admin/groups.hpp"
 #include "sim/command/output.hpp"
 #include "sim/tools/client_verbs.hpp"
 #include "sim/tools/record_output.hpp"
@@ -36,18 +37,16 @@ Result<SeekTarget> start_of(const ConsumeVerb& verb) {
   SeekTarget target;
   target.kind = SeekTarget::Kind::kBeginning;
   if (verb.from_beginning || verb.offset == "earliest") return target;
-  target.kind = SeekTarget::Kind::kEnd;
-  if (verb.offset == "latest") return target;
+  target.kind = verb.offset ? SeekTarget::Kind::kEnd : SeekTarget::Kind::kPolicy;
+  const std::string offset = verb.offset.value_or("latest");
+  if (offset == "latest") return target;
   target.kind = SeekTarget::Kind::kOffset;
-  const char* end = verb.offset.data() + verb.offset.size();
-  const auto [at, failed] = std::from_chars(verb.offset.data(), end, target.value);
-  if (failed != std::errc() || at != end || target.value < 0) {
-    return Error{
-        fmt::format("--offset {}: expected earliest, latest, or a number from 0", verb.offset)};
-  }
-  if (!verb.partition) {
-    return Error{fmt::format("--offset {}: a numeric offset requires --partition N", verb.offset)};
-  }
+  const char* end = offset.data() + offset.size();
+  const auto [at, failed] = std::from_chars(offset.data(), end, target.value);
+  if (failed != std::errc() || at != end || target.value < 0)
+    return Error{fmt::format("--offset {}: expected earliest, latest, or a number from 0", offset)};
+  if (!verb.partition)
+    return Error{fmt::format("--offset {}: a numeric offset requires --partition N", offset)};
   return target;
 }
 
@@ -62,11 +61,11 @@ std::string group_conflict(const ConsumeVerb& verb) {
   if (verb.group->empty()) return "--group: the name must not be empty";
   if (verb.partition)
     return "--partition cannot be used with --group: the group assigns the partitions";
-  if (verb.offset != "latest" && verb.offset != "earliest") {
+  if (verb.offset && verb.offset != "latest" && verb.offset != "earliest") {
     return fmt::format(
         "--offset {}: a group resumes at its committed offsets; `logarium groups reset-offsets {}` "
         "changes them",
-        verb.offset, *verb.group);
+        *verb.offset, *verb.group);
   }
   return "";
 }
@@ -76,17 +75,17 @@ Result<ConsumerConfig> config_of(const ConsumeVerb& verb, const admin::Target& t
   const auto settings = admin::parse_settings(verb.settings, "--set");
   if (!settings) return settings.error();
   // Where to go on when retention has removed the position: a number that is not there is an error.
-  std::string reset = "none";
+  std::string reset = "latest";
   if (start.kind == SeekTarget::Kind::kBeginning) reset = "earliest";
-  if (start.kind == SeekTarget::Kind::kEnd) reset = "latest";
+  if (start.kind == SeekTarget::Kind::kOffset) reset = "none";
   Properties properties{{"client.id", "logarium-consume"},
                         {"auto.offset.reset", reset},
-                        {"max.poll.records", "5000"},
+                        {"max.poll.records", verb.group ? "500" : "5000"},
                         {"allow.auto.create.topics", "false"}};
   for (const auto& [name, value] : target.config.among(config_entries(ConsumerConfig{}))) {
     properties[name] = value;
   }
-  if (start.kind != SeekTarget::Kind::kEnd) properties["auto.offset.reset"] = reset;
+  if (start.kind != SeekTarget::Kind::kPolicy) properties["auto.offset.reset"] = reset;
   if (verb.isolation_level) properties["isolation.level"] = *verb.isolation_level;
   if (verb.group) properties["group.id"] = *verb.group;
   for (const auto& [name, value] : settings.value()) properties[name] = value;
@@ -140,8 +139,11 @@ class Consuming {
 
   [[nodiscard]] CommandRef assignment() const {
     auto assign = std::make_shared<client::Assign>();
+    SeekTarget start = start_;
+    if (start.kind == SeekTarget::Kind::kPolicy && config_.auto_offset_reset == "none")
+      start.kind = SeekTarget::Kind::kEnd;
     for (const PartitionIndex partition : partitions_) {
-      assign->partitions.push_back({{verb_.topic, partition}, start_});
+      assign->partitions.push_back({{verb_.topic, partition}, start});
     }
     return assign;
   }
@@ -173,11 +175,13 @@ class Consuming {
     return code;
   }
 
-  // Fails when the group refuses the positions.
+  // Fails when the group refuses the positions, or does not respond.
   ExitCode commit(live::ClientHost& host) const {
     if (host.positions().empty()) return ExitCode::kAsExpected;
-    const CommandResultRef answer = host.call(std::make_shared<client::Commit>());
-    if (answer == nullptr) return ExitCode::kAsExpected;
+    auto command = std::make_shared<client::Commit>();
+    command->unvalidated = true;
+    const CommandResultRef answer = host.call(std::move(command));
+    if (answer == nullptr) return ExitCode::kNotAsExpected;
     const protocol::ErrorCode error = static_cast<const client::CommitResult&>(*answer).error;
     if (error == protocol::ErrorCode::kNone) return ExitCode::kAsExpected;
     return refused(
@@ -204,7 +208,13 @@ class Consuming {
     const auto ends = admin.offsets_at(admin::Client::kAtEnd, verb_.topic, partitions_, isolation);
     if (!ends) return ends.error().message;
     for (std::size_t i = 0; i < partitions_.size(); ++i) ends_[partitions_[i]] = ends.value()[i];
-    return std::nullopt;
+    // Such a position would count as the end before a fetch has been refused.
+    if (start_.kind != SeekTarget::Kind::kOffset) return std::nullopt;
+    const auto last = admin.offsets_at(admin::Client::kAtEnd, verb_.topic, partitions_);
+    if (!last) return last.error().message;
+    if (Offset(start_.value) <= last.value().front()) return std::nullopt;
+    return fmt::format("offset {} of {}-{} is out of range: the log ends at {}", start_.value,
+                       verb_.topic, partitions_.front().value(), last.value().front().value());
   }
 
   [[nodiscard]] std::string_view advice(protocol::ErrorCode error) const {
@@ -233,6 +243,8 @@ class Consuming {
       }
       for (const OwnershipChange& change : result.changes) take(change);
       if (const auto code = print(result)) return *code;
+      if (const Result<> known = await_stable_group(); !known)
+        return refused(known.error().message);
       const bool busy = has_moved() || (verb_.group && !joined_);
       const bool shown = !result.batches.empty() || !result.changes.empty();
       if (shown || (busy && !verb_.idle_timeout_ms)) idle_since = Clock::now();
@@ -265,13 +277,37 @@ class Consuming {
         owned_.erase(partition);
       }
     }
+    if (change.kind == OwnershipChange::Kind::kLost && !change.partitions.empty()) {
+      complain(
+          fmt::format("consume: group {} has removed this member; records may be printed again",
+                      config_.group_id));
+    }
     joined_ = change.kind == OwnershipChange::Kind::kAssigned;
+    stable_checks_.reset();
     if (!joined_) return;
+    if (owned_.empty() && verb_.exit_at_end && config_.has_newer_protocol()) {
+      joined_ = false;
+      stable_checks_ = 0;
+    }
     complain(owned_.empty()
                  ? fmt::format("consume: group {} has no partition for this member (generation {})",
                                config_.group_id, change.generation)
                  : fmt::format("consume: reads {} for group {} (generation {})", names_of(owned_),
                                config_.group_id, change.generation));
+  }
+
+  // A KIP-848 member begins without the partitions that others still have to release. Its empty
+  // assignment is final once the group is stable, and a poll after that has brought no other.
+  Result<> await_stable_group() {
+    if (!stable_checks_ || Clock::now() < next_check_) return Ok{};
+    admin::Client admin(loop_, log_, target_);
+    const auto group = admin::describe_group(admin, config_.group_id);
+    if (!group) return interrupted_ ? Result<>(Ok{}) : group.error();
+    next_check_ = Clock::now() + std::chrono::seconds(1);
+    const bool stable = group.value() && group.value()->group_state == "Stable";
+    stable_checks_ = stable ? *stable_checks_ + 1 : 0;
+    joined_ = stable_checks_ >= 2;
+    return Ok{};
   }
 
   ExitCode idle(std::int64_t idle_ms) const {
@@ -315,7 +351,8 @@ class Consuming {
   ConsumerConfig config_;
   SeekTarget start_;
   std::optional<client::TopicPattern> pattern_;  // in place of the topic
-  RecordOutput output_{verb_};
+  // A member needs its heartbeats.
+  RecordOutput output_{verb_, [this] { host_->pause(milliseconds(10)); }};
   live::Loop loop_;
   live::LogLines log_;
   std::unique_ptr<live::ClientHost> host_;
@@ -323,7 +360,9 @@ class Consuming {
   std::map<PartitionIndex, Offset> ends_;                   // with exit_at_end
   std::vector<std::pair<PartitionRef, Offset>> positions_;  // after the last poll
   std::set<TopicPartition> owned_;
-  bool joined_ = false;  // it has an assignment, and does not wait for the next one
+  bool joined_ = false;               // it has an assignment, and does not wait for the next one
+  std::optional<int> stable_checks_;  // in a row; set while an empty assignment may not be final
+  Clock::time_point next_check_;
   bool interrupted_ = false;
   bool ended_ = false;  // the client
 };

@@ -321,6 +321,12 @@ class GroupsTool {
       Offset to = here.value_or(ends.value()[i]);
       if (verb_.to == GroupsVerb::To::kOffset) to = Offset(verb_.number);
       if (verb_.to == GroupsVerb::To::kShift) {
+        if (!here) {
+          return Error{
+              fmt::format("--shift-by: group '{}' has no committed offset in {}-{}; choose "
+                          "partitions with --topic {}:N",
+                          verb_.group, topic, partitions[i].value(), topic)};
+        }
         const std::int64_t most = ends.value()[i].value();
         to += std::clamp(verb_.number, -most, most);
       }

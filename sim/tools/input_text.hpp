@@ -26,7 +26,6 @@ class InputText {
   [[nodiscard]] std::vector<std::byte> finish();
 
   // Whether the input began with a mark, and with that of UTF-16.
-  [[nodiscard]] bool marked() const { return marked_; }
   [[nodiscard]] bool was_utf16() const { return marked_ && encoding_ != Encoding::kBytes; }
 
  private:

@@ -250,10 +250,9 @@ void add_consume(CLI::App& app, ClientVerbs& verbs) {
                      "Read as a member of this consumer group, from its committed offsets");
   consume.add_option("--partition", verb.partition, "Partition to read; by default all")
       ->check(CLI::Range(0, 2'147'483'647));
-  CLI::Option& offset =
-      *consume
-           .add_option("--offset", verb.offset, "earliest, latest, or with --partition a number")
-           ->capture_default_str();
+  CLI::Option& offset = add_text(
+      consume, "--offset", verb.offset,
+      "earliest, latest, or with --partition a number; by default auto.offset.reset, or latest");
   consume.add_flag("--from-beginning", verb.from_beginning, "The same as --offset earliest")
       ->excludes(&offset);
   consume.add_option("--max-messages", verb.max_messages, "Exit after this many records")

@@ -31,7 +31,7 @@ constexpr std::int64_t kComplaintsMax = 10;
 // Fills in what the user has not set, so that it fits what the user has set: delivery.timeout.ms
 // must be at least linger.ms + request.timeout.ms. The config's parser reports invalid values.
 void add_derived_defaults(Properties& properties, std::int64_t timeout_ms) {
-  constexpr std::int64_t kLingerMs = 5, kRequestMsMax = 30'000;
+  constexpr std::int64_t kLingerMs = 5, kRequestMsMax = 15'000;  // leaves time for a retry
   const auto given_or = [&](const char* name, std::int64_t value) {
     if (const auto at = properties.find(name); at != properties.end())
       std::from_chars(at->second.data(), at->second.data() + at->second.size(), value);
@@ -143,6 +143,10 @@ class Producing {
   // The first signal ends reading, the second all. In a transaction each ends one wait.
   void on_signal() {
     if (std::exchange(interrupted_, true) || !host_ || transactional()) return loop_.stop();
+    cut_short_ = reader_ && (reader_->stop() || !kept_.empty());
+    if (cut_short_)
+      complain(
+          fmt::format("produce: interrupted; the input from line {} on is not sent", next_line_));
     close();
   }
 
@@ -213,7 +217,7 @@ class Producing {
     for (std::size_t at = 0; at < text.size();) {
       const std::size_t end = std::min(text.find('\n', at), text.size());
       // Files that were joined have a mark each.
-      if (input_.marked() && text.substr(at).starts_with(kUtf8Mark)) at += kUtf8Mark.size();
+      if (!verb_.raw && text.substr(at).starts_with(kUtf8Mark)) at += kUtf8Mark.size();
       std::size_t length = end - at;
       if (!verb_.raw && length > 0 && text[at + length - 1] == '\r') --length;
       add_record(*call, block, at, length);
@@ -329,7 +333,7 @@ class Producing {
     }
     if (outcome_ && outcome_ != note::TransactionOutcome::kCommitted)
       return ExitCode::kNotAsExpected;
-    if (failed_ > 0 || outstanding_ > 0 || denied) return ExitCode::kNotAsExpected;
+    if (failed_ > 0 || outstanding_ > 0 || denied || cut_short_) return ExitCode::kNotAsExpected;
     return input_failed_ ? ExitCode::kOwnFailure : ExitCode::kAsExpected;
   }
 
@@ -353,6 +357,7 @@ class Producing {
   bool waits_ = false;  // stdin waits for acknowledgements
   bool closing_ = false;
   bool interrupted_ = false;
+  bool cut_short_ = false;  // a signal came while input waited
   bool input_failed_ = false;
   bool aborting_ = false;  // records fail for that reason, which is no news
   std::optional<note::TransactionOutcome> outcome_;

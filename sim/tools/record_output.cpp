@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <future>
+
 #include "engine/protocol/records.hpp"
 #include "sim/command/output.hpp"
 
@@ -10,6 +13,7 @@ namespace {
 
 // Printed at once.
 constexpr std::size_t kPrintedBytes = std::size_t{256} * 1024;
+constexpr std::chrono::milliseconds kBlockedAfter{10};
 
 }  // namespace
 
@@ -89,7 +93,13 @@ std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
 }
 
 std::optional<ExitCode> RecordOutput::flush() {
-  const bool written = out_.empty() || print(out_);
+  bool written = out_.empty();
+  if (!written) {
+    const auto launch = verb_.group ? std::launch::async : std::launch::deferred;
+    std::future<bool> done = std::async(launch, [this] { return print(out_); });
+    while (done.wait_for(kBlockedAfter) == std::future_status::timeout) while_blocked_();
+    written = done.get();
+  }
   out_.clear();
   if (!written) {
     complain("consume: cannot write to stdout");

@@ -2,9 +2,11 @@
 // RecordOutput: the records of polls on stdout, as `consume` was told to print them.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/client/command.hpp"
@@ -21,9 +23,11 @@ inline constexpr Duration kPollWait = milliseconds(200);
 
 class RecordOutput {
  public:
+  // `while_blocked` is called again and again while stdout waits for its reader.
   // REQUIRES: verb outlives it.
-  explicit RecordOutput(const ConsumeVerb& verb)
+  RecordOutput(const ConsumeVerb& verb, std::function<void()> while_blocked)
       : verb_(verb),
+        while_blocked_(std::move(while_blocked)),
         columns_{.timestamp = verb.print_timestamp,
                  .partition = verb.print_partition,
                  .offset = verb.print_offset,
@@ -46,6 +50,7 @@ class RecordOutput {
   [[nodiscard]] std::optional<ExitCode> flush();
 
   const ConsumeVerb& verb_;
+  std::function<void()> while_blocked_;
   RecordColumns columns_;
   std::string out_;
   std::int64_t printed_ = 0;

@@ -106,6 +106,10 @@ Result<std::map<std::string, std::string>> configs_of(admin::Client& admin,
   if (!answer && admin.unsupported()) return out;
   if (!answer) return answer.error();
   for (const auto& result : protocol::as<DescribeConfigsResponse>(answer.value()).results) {
+    if (result.error_code != ErrorCode::kNone) {
+      complain(fmt::format("topics: the configs of {} are unknown: {}", result.resource_name,
+                           name_of(result.error_code)));
+    }
     std::string& text = out[result.resource_name];
     for (const auto& config : result.configs) {
       if (config.is_default || config.config_source == kDefaultConfig) continue;

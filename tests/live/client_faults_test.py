@@ -4,6 +4,8 @@ import contextlib
 import shlex
 import subprocess
 import sys
+import tempfile
+import time
 
 import labs
 from labs import Lab, has, same, says, with_each
@@ -46,6 +48,107 @@ def test_a_refused_final_commit_fails():
     with filled_lab() as lab:
         refuse(lab, 'OffsetCommit', 'GROUP_AUTHORIZATION_FAILED')
         says(tool(lab, READ, code=1).stderr, 'cannot commit', 'GROUP_AUTHORIZATION_FAILED')
+
+
+def test_a_final_commit_without_a_response_fails():
+    with filled_lab() as lab:
+        refuse(lab, 'OffsetCommit', 'COORDINATOR_NOT_AVAILABLE')
+        says(tool(lab, READ, code=1).stderr, 'does not respond')
+
+
+def started(lab, line, **streams):
+    return subprocess.Popen([PROGRAM, *shlex.split(line), '--bootstrap-server', lab.bootstrap],
+                            text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **streams)
+
+
+def test_a_member_stays_in_its_group_while_stdout_is_blocked():
+    with Lab('--topic', 'orders', '--set', 'group.initial.rebalance.delay.ms=0') as lab:
+        lab.client().produce([(str(number), 500 * 'v') for number in range(400)])
+        with started(lab, f'{READ} --set session.timeout.ms=6000') as member:
+            member.stderr.readline()
+            time.sleep(9)
+            printed, errors = member.communicate(timeout=PATIENCE_S)
+        same((member.returncode, len(printed.splitlines())), (0, 400))
+        check('reads orders-0' not in errors, errors)
+        same(tool(lab, READ).stdout, '')
+
+
+def test_an_empty_assignment_is_the_end_only_in_a_stable_group():
+    read = 'consume pair --group billing --from-beginning --set group.protocol=consumer'
+    with Lab('--set', 'group.consumer.heartbeat.interval.ms=5000') as lab:
+        tool(lab, 'topics create pair --partitions 2')
+        await_topic(lab.ports.values(), 'pair')
+        for partition in 0, 1:
+            tool(lab, f'produce pair --partition {partition}')
+        with started(lab, f'{read} --set enable.auto.commit=false') as first:
+            try:
+                first.stdout.readline()
+                same(tool(lab, f'{read} --exit-at-end').stdout, LINES)
+            finally:
+                first.kill()
+
+
+def test_a_member_without_partitions_exits_at_the_end():
+    read = 'consume orders --group billing --from-beginning --set group.protocol=consumer'
+    with filled_lab() as lab, started(lab, read) as first:
+        try:
+            first.stdout.readline()
+            says(tool(lab, f'{read} --exit-at-end').stderr, 'has no partition for this member')
+        finally:
+            first.kill()
+
+
+def test_an_offset_beyond_the_end_is_not_the_end():
+    with filled_lab() as lab:
+        lab.fault({'latency': {'from': 'clients', 'api': 'Fetch', 'by': '2s'}})
+        read = 'consume orders --partition 0 --exit-at-end --offset'
+        says(tool(lab, f'{read} 4', code=1).stderr, 'out of range')
+        same(tool(lab, f'{read} 3').stdout, '')
+
+
+def test_auto_offset_reset_applies_unless_an_option_says_where_to_start():
+    with filled_lab() as lab, tempfile.NamedTemporaryFile('w') as file:
+        print('auto.offset.reset=earliest', file=file, flush=True)
+        read = f'consume orders --exit-at-end --command-config {file.name}'
+        same(tool(lab, read).stdout, LINES)
+        same(tool(lab, f'{read} --group billing --offset latest').stdout, '')
+        same(tool(lab, 'consume orders --exit-at-end').stdout, '')
+
+
+def test_a_shift_needs_a_committed_offset():
+    reset = 'groups reset-offsets billing --topic orders'
+    with filled_lab() as lab:
+        says(tool(lab, f'{reset} --shift-by 1', code=1).stderr, 'no committed offset in orders-0')
+        lab.client().produce(labs.records(17))
+        tool(lab, f'{reset} --to-latest --execute')
+        same(tool(lab, f'{reset} --shift-by -010').stdout.split()[-1], '10')
+
+
+def test_a_signal_that_leaves_input_unsent_fails():
+    with Lab() as lab, started(lab, 'produce orders', stdin=subprocess.PIPE) as producer:
+        print('a\nno end of line', end='', file=producer.stdin, flush=True)
+        eventually(lab.records, 'the first line')
+        producer.terminate()
+        same(producer.wait(PATIENCE_S), 1)
+        says(producer.stderr.read(), 'from line 2 on is not sent')
+
+
+def test_produce_outlasts_a_leader_that_lost_power():
+    with filled_lab() as lab, started(lab, 'produce orders', stdin=subprocess.PIPE) as producer:
+        print('d', file=producer.stdin, flush=True)
+        eventually(lambda: tool(lab, 'consume orders --offset earliest --exit-at-end').stdout
+                   .endswith('d\n'), 'the first line')
+        lab.fault({'power loss': 'leader(orders-0)'})
+        _, errors = producer.communicate('e\n', timeout=PATIENCE_S)
+        check(producer.returncode == 0, errors)
+
+
+def test_groups_without_a_coordinator_are_not_left_out():
+    with Lab('--topic', 'orders', '--set', 'offsets.topic.replication.factor=1') as lab:
+        tool(lab, 'groups reset-offsets billing --topic orders --to-latest --execute')
+        lab.fault({'stop': 'coordinator(billing)'})
+        eventually(lambda: lab.group()['coordinator_available'] is False, 'no coordinator')
+        says(tool(lab, 'groups list --timeout-ms 12000', code=1).stderr, 'has no leader')
 
 
 def test_a_member_times_out_only_after_it_has_joined():

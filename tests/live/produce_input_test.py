@@ -36,6 +36,8 @@ def marks_encodings_line_ends_and_blank_lines_change_nothing() -> None:
             check(('carriage return' in said) == (end == '\r'), f'{end!r}: {said}')
         joined = produced(server, 2 * TEXT.encode('utf-8-sig'))
         check(joined == (2 * RECORDS, ''), f'two files: {joined}')
+        joined = produced(server, TEXT.encode() + TEXT.encode('utf-8-sig'))
+        check(joined == (2 * RECORDS, ''), f'only the second file has a mark: {joined}')
 
 
 def characters_of_utf16_may_lie_across_the_pieces_that_are_read() -> None:
