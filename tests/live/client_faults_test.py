@@ -135,6 +135,7 @@ def test_a_signal_that_leaves_input_unsent_fails():
 
 def test_produce_outlasts_a_leader_that_lost_power():
     with filled_lab() as lab, started(lab, 'produce orders', stdin=subprocess.PIPE) as producer:
+        lab.fault({'latency': {'from': 'clients', 'by': '10ms'}})
         print('d', file=producer.stdin, flush=True)
         eventually(lambda: tool(lab, 'consume orders --offset earliest --exit-at-end').stdout
                    .endswith('d\n'), 'the first line')

@@ -322,6 +322,19 @@ def test_a_record_that_the_cluster_refuses_has_no_offset():
         has(api.produce('orders', [1])[0], offset=0)
 
 
+def test_groups_without_a_coordinator_are_not_left_out():
+    with Lab('--topic', 'orders', '--set', 'offsets.topic.replication.factor=1') as lab, \
+            Proxy(lab.bootstrap, '--timeout-ms', 8000) as proxy:
+        api = Api(proxy.url)
+        groups = f'{api.cluster()}/consumer-groups'
+        hand = lab.client()
+        hand.commit({'GenerationIdOrMemberEpoch': -1}, 0)
+        same(len(api.get(groups)['data']), 1)
+        lab.fault({'stop': 'coordinator(billing)'})
+        eventually(lambda: lab.group()['coordinator_available'] is False, 'no coordinator')
+        same(api.ask('GET', groups)[0], 500)
+
+
 def test_a_cluster_that_does_not_respond():
     with Lab() as lab, Proxy(lab.bootstrap, '--timeout-ms', 2000) as proxy:
         api = Api(proxy.url)

@@ -138,6 +138,25 @@ class Slurm(InFolder):
         self.assertIn("2 seeds have not run with --coverage",
                       self.sweep(*SLURM, "--coverage", code=2).stdout)
 
+    def test_a_shard_that_starts_over_may_need_many_attempts(self):
+        self.plan({1: ["kill", "damage", *(f"keep {seeds}" for seeds in (1, 2, 3))]})
+        self.sweep(*SLURM[:3], "1", *SLURM[4:], code=0)
+        self.plan({1: ["damage"] * 9})
+        self.sweep(*SLURM[:3], "1", "--results", "other", code=2)
+
+    def test_the_memory_limit_ends_a_shard_as_it_ends_a_local_sweep(self):
+        self.write("calm.json", CALM | {"clients": [
+            {"producer": {"topic": "orders", "rate": "2000000/s"}}]})
+        done = self.sweep(*SLURM, "--memory", "64MiB", code=3)
+        self.assertIn("reached the memory limit", done.stderr)
+        self.assertEqual(self.arrays(), ["--array=1-3"])
+        merged = self.run_program("sweep", "merge", *self.folder.glob("out/*.results"), code=3)
+        self.assertIn("reached the memory limit", merged.stderr)
+
+    def test_options_that_the_sweep_overrides_are_named(self):
+        done = self.sweep(*SLURM, "--sbatch=--array=1-3%1", "--sbatch=--account=a", code=0)
+        self.assertEqual(done.stderr.count("has no effect"), 1)
+
     def test_it_gives_up_when_squeue_keeps_failing(self):
         self.plan(squeue=100, scancel=1)
         self.assertIn("run `scancel 1` yourself", self.sweep(*SLURM, code=4).stderr)
@@ -182,8 +201,8 @@ class Kubernetes(InFolder):
         merged = self.run_program("sweep", "merge", *self.folder.glob("*.results"), code=1)
         self.assertEqual(merged.stdout, self.sweep(code=1, scenario=ODD_NAME).stdout)
 
-    def job(self, seeds="1..6"):
-        return self.run_program("sweep", "calm.json", "--seeds", seeds, *KUBERNETES,
+    def job(self, seeds="1..6", *options):
+        return self.run_program("sweep", "calm.json", "--seeds", seeds, *KUBERNETES, *options,
                                 "--shards", "2", "--results", "out", code=0)
 
     def merge(self, *options, code):
@@ -204,7 +223,33 @@ class Kubernetes(InFolder):
         self.run_pods(self.job().stdout)
         for scenario, seeds, code in (CALM, "1..6", 0), (CALM, "1..8", 3), (MIXED, "1..6", 3):
             self.write("calm.json", scenario)
-            self.merge(*self.job(seeds).stderr.split("sweep merge")[1].split()[:-1], code=code)
+            self.printed_merge(self.job(seeds), code)
+
+    def printed_merge(self, job, code):
+        return self.merge(*job.stderr.split("sweep merge")[1].split()[:-1], code=code)
+
+    def test_the_printed_merge_refuses_a_shard_of_an_earlier_sweep_with_a_time_limit(self):
+        timed = self.job("1..6", "--time", "1h")
+        self.run_pods(timed.stdout)
+        path = self.folder / "seeds-1..6-shard-2-of-2.results"
+        with contextlib.closing(sqlite3.connect(path)) as results, results:
+            results.execute("delete from seed where seed = 6")
+            results.execute("update part set ended = 'time over'")
+        self.assertIn("time limit", self.merge(code=0).stdout)
+        self.printed_merge(timed, code=0)
+        self.assertIn(path.name, self.printed_merge(self.job(), code=3).stderr)
+
+    def test_the_printed_merge_refuses_other_seeds_beside_its_own(self):
+        self.run_pods(self.job().stdout)
+        job = self.job("7..8")
+        self.run_pods(job.stdout)
+        self.assertIn("seeds-1..6", self.printed_merge(job, code=3).stderr)
+
+    def test_settings_without_effect_are_named(self):
+        self.write("calm.json", CALM | {"topics": [
+            {"name": "orders", "config": {"min.insync.replicas": 1}}, {"name": "other"}]})
+        job = self.job("1..6", "--set", "broker:min.insync.replicas=2")
+        self.assertIn("does not apply", job.stderr)
 
     def test_what_kubernetes_would_refuse_is_refused(self):
         self.refused("requires --image and --volume", *KUBERNETES[:-2])

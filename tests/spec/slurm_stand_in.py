@@ -2,7 +2,8 @@
 
 Its state is the JSON file $STAND_IN. No process outlives a call: squeue runs the queued tasks, and
 each meets the next entry of `fates[shard]`: run (the default), lose (before it starts), kill
-(before its last seed), damage, refuse (exit code 3) or hang (it stays queued)."""
+(before its last seed), keep N (the same after N seeds), damage,
+refuse (exit code 3) or hang (it stays queued)."""
 
 import json
 import os
@@ -39,6 +40,9 @@ def run(shard, options, command, fate):
     results = sqlite3.connect(path, isolation_level=None)
     if fate == "kill":
         results.execute("delete from seed where seed = (select max(seed) from seed)")
+        results.execute("update part set ended = ''")
+    if fate.startswith("keep"):
+        results.execute("delete from seed where seed > ?", [int(fate.split()[1])])
         results.execute("update part set ended = ''")
     if fate == "damage":
         results.execute("update seed set result = replace(result, 'false', 'true')")

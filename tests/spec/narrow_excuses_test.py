@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""An event explains only what it can have caused. Each case runs with and without that event.
+Finds the program in $LOGARIUM."""
+
+import json
+import unittest
+
+from verdict_test import SCENARIOS, member, producer, run
+
+THREE = [[1, 2, 3]]
+
+
+def shipped(name):
+    return json.loads((SCENARIOS / name).read_text(encoding='utf-8'))
+
+
+def violated(result):
+    return {one['id'] for one in result['violations']}
+
+
+def explanations(result):
+    return {one['explanation'] for one in result['explained_losses']}
+
+
+class Compaction(unittest.TestCase):
+    @staticmethod
+    def case(reader, keys, policy='compact', **more):
+        config = {'cleanup.policy': policy, 'segment.ms': 1000, 'min.cleanable.dirty.ratio': '0.01'}
+        keys = {'uniform': [0, keys]}
+        return run(duration='60s', cluster={'config': {'log.cleaner.backoff.ms': 1000}},
+                   topics=[{'name': 't', 'assignment': THREE, 'config': config}],
+                   clients=[producer(rate='200/s', records=600, keys=keys,
+                                     config={'linger.ms': 100}),
+                            producer(name='tick', rate='1/s', keys=keys), reader], **more)
+
+    def test_a_consumer_that_passes_over_last_values_fails(self):
+        reader = {'consumer': {'assign': 't', 'start': '12s', 'config': {'max.poll.records': 5}}}
+        broken = {'rules': {'off': ['position-follows-delivery']}}
+        result = self.case(reader, 10**6, **broken)
+        self.assertIn('K1', violated(result))
+        self.assertEqual(result['counts']['skipped'],
+                         self.case(reader, 10**6, 'delete', **broken)['counts']['skipped'])
+        sound = self.case(reader, 50)
+        self.assertEqual((sound['verdict'], sound['counts']['skipped']), ('pass', 0))
+        self.assertGreater(sound['records']['consumers'][0]['compacted'], 500)
+
+
+class Resets(unittest.TestCase):
+    def test_a_reset_after_expired_offsets_hides_no_earlier_commit(self):
+        timeouts = {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000,
+                    'max.poll.interval.ms': 10000, 'auto.commit.interval.ms': 1000}
+        case = {'duration': '170s', 'topics': [{'name': 't', 'partitions': 4}],
+                'cluster': {'config': {'offsets.retention.minutes': 1,
+                                       'offsets.retention.check.interval.ms': 5000,
+                                       'group.initial.rebalance.delay.ms': 500}},
+                'clients': [producer(rate='20/s', keys={'uniform': [0, 100]}),
+                            member(name='w', count=2, processing={'per poll': '3s'},
+                                   config=timeouts, **{'from': 'latest'})],
+                'faults': [{'at': '8300ms', 'for': '10s', 'crash': 'client(w-1)'},
+                           {'at': '25700ms', 'for': '3s', 'crash': 'client(w-2)'},
+                           {'at': '45s', 'for': '80s', 'leave': 'members(g)'}],
+                'phases': [{'chaos': '140s'}, {'heal': 'all'}, {'quiesce': '28s'}]}
+        self.assertIn('G6', violated(run(**case, rules={'off': ['auto-commit-in-polls']})))
+        sound = run(**case)
+        self.assertEqual(violated(sound), set())
+        self.assertGreater(sound['counts']['skipped'], 1000)
+
+
+class FlippedBits(unittest.TestCase):
+    @staticmethod
+    def case(flipped, unclean, **more):
+        rot = {'target': 'broker(3)', 'path': 'logs/t-0/00000000000000000000.log'}
+        faults = [{'at': '3s', 'bit rot': rot}] * flipped + [
+            {'at': '4s', 'for': '1s', 'crash': 'broker(3)'},
+            {'at': '20s', 'for': '12s',
+             'cut': {'from': 'broker(1)', 'to': ['broker(2)', 'broker(3)']}},
+            {'at': '30s', 'for': '20s', 'crash': 'broker(1)'},
+            {'at': '55s', 'for': '1s', 'wipe': 'broker(3)'}]
+        config = {'min.insync.replicas': 1, 'unclean.leader.election.enable': unclean}
+        case = {'duration': '90s', 'faults': faults,
+                'topics': [{'name': 't', 'assignment': THREE, 'config': config}],
+                'clients': [producer(name='first', records=1, **{'value size': '20B'}),
+                            producer(rate='5/s', start='5s')],
+                'cluster': {'elr': False, 'config': {'replica.lag.time.max.ms': 3000}}, **more}
+        runs = (run('--seed', str(seed), **case) for seed in range(1, 40))
+        return next(one for one in runs if not flipped or 'corrupt-header' in str(one['excuses']))
+
+    def test_a_corrupt_header_in_a_follower_is_not_the_cause_of_an_unclean_election(self):
+        (cause,) = explanations(self.case(flipped=False, unclean=True))
+        self.assertIn('unclean.leader.election.enable=true', cause)
+        self.assertEqual(explanations(self.case(flipped=True, unclean=True)), {cause})
+
+    def test_it_explains_no_election_from_outside_the_isr(self):
+        for flipped in False, True:
+            result = self.case(flipped, unclean=False, rules={'off': ['elect-from-isr-only']})
+            self.assertIn('R4', violated(result), flipped)
+
+    def test_a_checkpoint_that_nobody_reads_excuses_nothing(self):
+        case = shipped('properties/r24-truncated-and-remembered.json')
+        rot = {'target': 'brokers', 'path': 'logs/replication-offset-checkpoint'}
+        case['faults'].append({'at': '6s', 'bit rot': rot})
+        result = run(**case)
+        self.assertEqual(result['counts']['bit rot'], 3)
+        self.assertIn('R24', violated(result))
+
+
+class PowerLoss(unittest.TestCase):
+    def test_a_replica_that_had_synced_all_has_lost_no_data(self):
+        for config, lost_data in ({'flush.messages': 1}, False), ({}, True):
+            (cause,) = explanations(run(
+                duration='80s', clients=[producer(rate='200/s', records=2000)],
+                cluster={'elr': False, 'config': {'replica.lag.time.max.ms': 3000}},
+                topics=[{'name': 't', 'assignment': THREE,
+                         'config': {'min.insync.replicas': 1, **config}}],
+                faults=[{'at': '2s', 'for': '20s',
+                         'cut': {'from': 'broker(1)', 'to': ['broker(2)', 'broker(3)']}},
+                        {'at': '15s', 'for': '30s', 'power loss': 'broker(1)'},
+                        {'at': '30s', 'elect leaders': {'election': 'unclean'}}]))
+            self.assertIn("an operator's unclean election", cause)
+            self.assertEqual('lost data' in cause, lost_data, cause)
+
+
+class Names(unittest.TestCase):
+    def test_a_property_whose_every_check_is_excused_has_not_held(self):
+        for name, excused in ('no-leader', 'R3'), ('unreliable-network', 'L11'):
+            result = run(**shipped(f'excuses/{name}.json'))
+            self.assertTrue(result['as_expected'])
+            self.assertEqual(result['properties'][excused]['status'], 'not judged')
+        result = run(**shipped('loss/forgotten-quorum.json'))
+        self.assertEqual({one['status'] for one in result['properties'].values()}, {'not judged'})
+
+    def test_one_duplicate_has_one_excuse(self):
+        properties = run(**shipped('excuses/expired-producer-id.json'))['properties']
+        self.assertEqual(properties['K4']['excuses'], {'expired-producer-id': 1})
+
+
+if __name__ == '__main__':
+    unittest.main()
