@@ -76,16 +76,16 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     const ClientView view(world, state);
     view.for_each_partition([&](const PartitionView& reads) {
       const PartitionState* partition = state.find(reads.ref);
-      if (partition == nullptr) return;
+      if (partition == nullptr || reads.readers.empty()) return;
       std::vector<Leap> leaps =
           leaps_.contains(reads.ref) ? leaps_.at(reads.ref) : std::vector<Leap>();
       for (auto [reset, end] = unvalidated_.equal_range(reads.ref); reset != end; ++reset)
         add_undetected(*partition, reset->second, std::nullopt, leaps);
-      const bool has_unmet = !reads.unmet.empty() && !reads.readers.empty();
-      const OffsetRanges kept = has_unmet ? kept_by_compaction(world, *partition) : OffsetRanges{};
+      const OffsetRanges kept =
+          reads.unmet.empty() ? OffsetRanges{} : kept_by_compaction(world, *partition);
       const Case one{state, world, view, reads, *partition, leaps, kept, moment, findings};
       const std::size_t read = reads.read.size() + reads.unplaced.size();
-      const std::size_t due = read + (has_unmet ? reads.unmet.size() : 0);
+      const std::size_t due = read + reads.unmet.size();
       for (const Property& property : {kConsistentOffsets, kNoDuplicate, kIntactValues})
         findings.checked(property, read);
       findings.checked(kLostWrite, due);
@@ -272,10 +272,8 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     });
   }
   bool all_leapt(const Case& c, Offset offset) const {
-    const auto& readers = c.reads.readers;
-    return !readers.empty() &&
-           std::all_of(readers.begin(), readers.end(),
-                       [&](const ReaderSpan& span) { return leapt(c, span, offset); });
+    return std::ranges::all_of(c.reads.readers,
+                               [&](const ReaderSpan& span) { return leapt(c, span, offset); });
   }
   // A consumer that began before the record and is beyond it should have met it.
   bool check_passed_over(const Case& c, const AckedRecord& record) const {

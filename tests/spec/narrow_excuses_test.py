@@ -38,7 +38,9 @@ class Compaction(unittest.TestCase):
         broken = {'rules': {'off': ['position-follows-delivery']}}
         result = self.case(reader, 10**6, **broken)
         self.assertIn('K1', violated(result))
-        self.assertEqual(result['counts']['skipped'],
+        # Two of the 600 keys are equal.
+        self.assertEqual(result['records']['consumers'][0]['compacted'], 1)
+        self.assertEqual(result['counts']['skipped'] + 1,
                          self.case(reader, 10**6, 'delete', **broken)['counts']['skipped'])
         sound = self.case(reader, 50)
         self.assertEqual((sound['verdict'], sound['counts']['skipped']), ('pass', 0))
@@ -116,7 +118,7 @@ class PowerLoss(unittest.TestCase):
                          'cut': {'from': 'broker(1)', 'to': ['broker(2)', 'broker(3)']}},
                         {'at': '15s', 'for': '30s', 'power loss': 'broker(1)'},
                         {'at': '30s', 'elect leaders': {'election': 'unclean'}}]))
-            self.assertIn("an operator's unclean election", cause)
+            self.assertEqual("an operator's unclean election" in cause, not lost_data, cause)
             self.assertEqual('lost data' in cause, lost_data, cause)
 
 

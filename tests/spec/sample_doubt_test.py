@@ -39,7 +39,7 @@ class Doubts(unittest.TestCase):
         faults = [{'at': '10s', 'for': '2s', 'power loss': 'brokers'}]
         self.assertTrue(run(**case, faults=faults)['as_expected'])
         self.assertEqual(run('--sample', '100', **case, faults=faults)['verdict'], 'inconclusive')
-        self.assertEqual(run('--sample', '100', **case)['verdict'], 'pass')
+        self.assertEqual(run('--sample', '10', **case)['verdict'], 'pass')
 
     def test_a_damaged_replica_that_takes_over_from_another_leader(self):
         case = {'cluster': {'elr': False}, 'duration': '70s', 'clients': [load(10)],

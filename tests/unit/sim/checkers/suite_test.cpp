@@ -166,4 +166,16 @@ TEST_CASE("G4: an offset expires by the clock and the config, not by its coordin
   }
 }
 
+TEST_CASE("a loss with acks=all is listed after any number of losses with acks=1") {
+  Findings findings;
+  ExplainedLoss loss;
+  loss.next = Offset(1);
+  loss.acks_one = true;
+  for (std::size_t i = 0; i <= Findings::kExplainedMax; ++i) findings.explained(loss);
+  loss.acks_one = false;
+  for (int i = 0; i < 2; ++i) findings.explained(loss);
+  CHECK(findings.explained_losses().size() == Findings::kExplainedMax + 1);
+  CHECK(!findings.explained_losses().back().acks_one);
+}
+
 }  // namespace logarium::checkers::suite_test
