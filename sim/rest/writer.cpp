@@ -55,6 +55,8 @@ Task<std::int32_t> Writer::partitions_of(const std::string& topic, std::int32_t 
     co_return *refusal;
   }
   const auto count = static_cast<std::int32_t>(facts->partitions.size());
+  // The topic was re-created, and the producer may still write to partitions that are gone.
+  if (topics_.contains(topic) && count < topics_.at(topic).partitions) retire();
   topics_[topic] = {count, Clock::now()};
   co_return count;
 }

@@ -335,6 +335,20 @@ def test_groups_without_a_coordinator_are_not_left_out():
         same(api.ask('GET', groups)[0], 500)
 
 
+def test_a_topic_that_is_re_created_with_fewer_partitions():
+    with served() as (api, bootstrap):
+        topic = 'shrinks', '--bootstrap-server', bootstrap
+        body = {'records': [{'key': key, 'value': key} for key in range(20)]}
+        for partitions in 4, 1:
+            program('topics', 'create', *topic, '--partitions', partitions)
+            eventually(lambda: api.ask('GET', '/topics/shrinks')[0] == 200, 'the new topic')
+            time.sleep(1.1)  # the proxy looks the topic up again
+            written = api.call('POST', '/topics/shrinks', body, media=JSON)['offsets']
+            same({one['partition'] for one in written}, set(range(partitions)))
+            program('topics', 'delete', *topic)
+            eventually(lambda: api.ask('GET', '/topics/shrinks')[0] == 404, 'the deletion')
+
+
 def test_a_cluster_that_does_not_respond():
     with Lab() as lab, Proxy(lab.bootstrap, '--timeout-ms', 2000) as proxy:
         api = Api(proxy.url)
