@@ -337,11 +337,12 @@ def a_groups_configs_hold_in_the_drill():
         def has_the_group():
             scenario, _, text = imported('--bootstrap-server', lab.bootstrap, '--observe', '0s')
             file.write_text(text)
-            return 'faults' in scenario
+            members = [one.get('count') for one in clients(scenario, 'consumer')]
+            return 'faults' in scenario and members == [2]
 
         member = 'consume', 'orders', '--group', 'billing', '--set', 'group.protocol=consumer'
         with client(lab.bootstrap, *member), client(lab.bootstrap, *member):
-            eventually(has_the_group, 'the configs of the group')
+            eventually(has_the_group, 'the configs and both members of the group')
         report = run('drill', file, '--only', 'consumer', '--for', '90s', '--no-advice').stdout
         check(re.search(r' 5[4-9]\.\d s', report), report)
 

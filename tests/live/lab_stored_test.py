@@ -7,7 +7,7 @@ import time
 import labs
 from lab_history_test import config, confluent_kafka
 from lab_kafka_python_test import kafka
-from lab_retries_test import judged, stream_through_a_crash
+from lab_retries_test import judged
 from labs import Lab, check, has, records, same, says, with_each
 from serving import PATIENCE_S, eventually
 
@@ -18,12 +18,11 @@ def python_producer(lab, **more):
 
 def test_a_duplicate_above_the_high_watermark_counts():
     with Lab() as lab:
-        shop = confluent_kafka.Producer(config(lab, 'shop', acks=1))
         lab.leader()
         lab.fault({'pause': 'follower(orders-0)'})
-        for key in 'aab':
-            shop.produce('orders', str(time.time()), key)
-            same(shop.flush(PATIENCE_S), 0)
+        shop = lab.client()  # a real client might ask a paused broker for metadata
+        for number, key in enumerate('aab'):
+            shop.produce([(key, str(number))], acks=1)
         result = lab.judge(expect={'at most': {'duplicates': 0}}, unique='key', heal='none',
                            quiesce='1s')
         has(result['counts'], duplicates=1)
@@ -32,7 +31,21 @@ def test_a_duplicate_above_the_high_watermark_counts():
 def test_another_clients_acks_do_not_show_what_a_producer_gave_up():
     with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
         lab.client('probe').produce(records(1))
-        check(stream_through_a_crash(lab, timeout_ms=1500, pause_s=0), 'no send has failed')
+        shop = confluent_kafka.Producer(config(lab, 'shop', message_timeout_ms=1500,
+                                               reconnect_backoff_max_ms=200))
+        stream_until_a_crash(lab, shop)
+        errors = []
+
+        def recovered(count=5):
+            stream(shop, count, on_delivery=lambda error, _: errors.append(error))
+            shop.poll(0)
+            return not all(errors)
+
+        check(not recovered(120), 'a send has succeeded in the outage')
+        lab.heal()
+        eventually(recovered, 'an acknowledgement')
+        same(shop.flush(PATIENCE_S), 0)
+        check(any(errors), 'no send has failed')
         for client, verdict in ('probe', 'inconclusive'), ('shop', 'pass'):
             has(lab.judge(expect={'at most': {'failed of client shop': 0},
                                   'at least': {f'acked of client {client}': 1}}), verdict=verdict)
@@ -44,14 +57,21 @@ def stream(shop, count, **more):
         time.sleep(0.05)
 
 
+def stream_until_a_crash(lab, shop):
+    """The lab times the crash: after a second without records, the stream would be over."""
+    crash = lab.fault({'when': {'high watermark': 'orders-0', 'at least': 20}, 'delay': '300ms',
+                       'crash': 'brokers'})
+    shop.list_topics('orders', PATIENCE_S)
+    stream(shop, 20)
+    same(shop.flush(PATIENCE_S), 0)
+    eventually(lambda: lab.status(crash)['state'] == 'on', 'the crash')
+
+
 @with_each('open', 'closed')
 def test_a_stream_that_ends_in_an_outage_leaves_failed_in_doubt(producer):
     with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
         shop = confluent_kafka.Producer(config(lab, 'shop', message_timeout_ms=2000))
-        shop.list_topics('orders', PATIENCE_S)
-        stream(shop, 20)
-        same(shop.flush(PATIENCE_S), 0)
-        lab.fault({'crash': 'brokers'})
+        stream_until_a_crash(lab, shop)
         errors = []
         stream(shop, 10, on_delivery=lambda error, _: errors.append(error))
         same(shop.flush(PATIENCE_S), 0)
@@ -71,10 +91,7 @@ def test_the_end_of_a_stream_shows_a_gap_and_a_burst_does_not(case):
     spacing_ms, verdict = case
     with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
         shop = confluent_kafka.Producer(config(lab, 'shop', reconnect_backoff_max_ms=200))
-        shop.list_topics('orders', PATIENCE_S)
-        stream(shop, 20)
-        same(shop.flush(PATIENCE_S), 0)
-        lab.fault({'crash': 'brokers'})
+        stream_until_a_crash(lab, shop)
         time.sleep(4)
         first_ms = int(time.time() * 1000) - 1000
         for number in range(10):
@@ -113,7 +130,7 @@ def test_a_batch_that_kafka_python_splits_has_not_failed():
 
 def test_an_equal_record_after_a_slow_acknowledgement_is_new():
     with Lab() as lab:
-        lab.fault({'latency': {'from': 'client(shop)', 'api': 'Produce', 'by': '100ms'}})
+        lab.fault({'latency': {'from': 'clients', 'api': 'Produce', 'by': '100ms'}})
         for _ in range(2):
             shop = python_producer(lab, acks=1)
             shop.send('orders', b'hello').get(PATIENCE_S)
