@@ -559,7 +559,10 @@ struct ClusterState::Folder {
     ++self.counts_.faults;
     if (disturbs(n.kind)) ++node().disturbances;
     const bool rots = static_cast<world::FaultKind>(n.kind) == world::FaultKind::kBitRot;
-    if (rots && !std::exchange(node().rotten, true)) node().rotten_since = at.time;
+    if (!rots || std::exchange(node().rotten, true)) return;
+    // A broker that is still starting may have yet to read the file.
+    const bool runs = node().broker_state == note::BrokerState::kRunning;
+    node().rotten_since = runs ? at.time : node().started;
   }
   void operator()(const note::FaultEnded& n) const {
     if (!disturbs(n.kind)) return;

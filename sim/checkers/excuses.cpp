@@ -78,7 +78,7 @@ constexpr std::array kExcuses = {
               "scenarios/excuses/paused-process.json"},
     ExcuseRow{
         Excuse::kBitRot, "bit-rot",
-        "R9 R16 R17 R18 R19 R20 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
+        "R9 R16 R17 R18 R19 R20 R22 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
         "A bit flipped in a file of the replica.",
         "That replica; for a checkpoint file, all replicas of the broker from its next start. "
         "R9 and R19 excuse one difference for each bit, R19 not for a bit that "

@@ -72,7 +72,10 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   struct Standing {
     Told told;
     std::optional<Instant> owes_sync;  // since then, at the earliest
-    std::int32_t open = 0;             // requests
+    // A KIP-848 group starts a classic member's rebalance timeout with a heartbeat, whose response
+    // may then fail. This is the first one since a response without an error.
+    std::optional<Instant> owes_join;
+    std::int32_t open = 0;  // requests
     bool left = false;
   };
   struct Open {
@@ -163,6 +166,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
     if (!request.member.empty()) learn_terms(step, request);
     if (request.kind == Kind::kJoin) owe_sync(step, key, step.now);
+    if (request.kind == Kind::kHeartbeat && !standing.owes_join) standing.owes_join = step.now;
     Open open{std::move(request), step.now, step.broker.claims_ended};
     open.clear = standing.open++ == 0 || open.request.member.empty();
     open.waits = terms_.contains(key) && terms_.at(key).accepted &&
@@ -275,6 +279,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
     if (accepted && open.request.kind == Kind::kJoin) owe_sync(step, key, open.arrived);
     if (accepted && open.request.kind == Kind::kSync) standing.owes_sync.reset();
+    if (response.error == ErrorCode::kNone && standing.open == 0) standing.owes_join.reset();
     const bool clear = open.clear && standing.open == 0;
     if (clear && terms_.contains(key)) judge(step, open, response.error);
     standing.told = clear && accepted ? told_after(standing.told, open, response) : Told{};
@@ -371,7 +376,9 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     const Duration session =
         terms.newer ? std::min(terms.session, newer_session(step, terms.group)) : terms.session;
     if (step.now - renewed >= session) return {};
-    if (standing.owes_sync && step.now - *standing.owes_sync >= terms.rebalance) return {};
+    for (const std::optional<Instant>& since : {standing.owes_sync, standing.owes_join}) {
+      if (since && step.now - *since >= terms.rebalance) return {};
+    }
     for (const Rebalance& one : step.broker.rebalances[group_ref(terms.group)]) {
       const Instant ended = std::min(one.ended, step.now);
       if (ended >= renewed && ended - one.began >= terms.rebalance) return {};

@@ -37,7 +37,7 @@ class LogStarts final : public CheckerOf<LogStarts> {
     if (leader == nullptr) return;
     const bool follows =
         office == nullptr && note.get<note::LogStartMoved>().cause == note::StartCause::kLeader;
-    check_not_ahead(partition, *leader, follows, at, findings);
+    check_not_ahead(state, partition, *leader, follows, at, findings);
     if (!leader->leading) return;
     Start& start = start_of(partition);
     if (leader->leader_epoch < start.leader_epoch) return;  // deposed, and has not heard of it
@@ -72,12 +72,17 @@ class LogStarts final : public CheckerOf<LogStarts> {
   };
 
   // A follower that starts too high lacks committed records, which R1 takes for removed ones.
-  void check_not_ahead(const PartitionState& partition, const ReplicaState& replica, bool follows,
-                       const ClusterState::At& at, Findings& findings) {
+  void check_not_ahead(const ClusterState& state, const PartitionState& partition,
+                       const ReplicaState& replica, bool follows, const ClusterState::At& at,
+                       Findings& findings) {
     Highest& known = highest_[partition.ref];
     Offset& own = replica.leading ? known.of_leaders : known.of_followers[replica.id];
     const Offset highest = std::max(known.of_leaders, own);
-    if (follows && replica.log_start > highest) {
+    const bool ahead = follows && replica.log_start > highest;
+    if (ahead && state.node(at.node).rot_in(partition)) {
+      findings.excuse(kLogStarts, Excuse::kBitRot,
+                      {at.event, partition.ref, replica.log_start, name_of(replica.id)});
+    } else if (ahead) {
       report(findings, at,
              {fmt::format("{} lacks records of {} that no leader has removed", name_of(replica.id),
                           name_of(partition.ref)),

@@ -125,7 +125,7 @@ void UnsentWrites::sent(const Attempt& attempt) {
       interest.idle.pop_back();
   }
   interest.wrote = partition.wrote = now;
-  partition.stream_waits = false;
+  partition.stream_waited.reset();
   for (const Period& one : std::exchange(partition.unreached, {})) {
     if (now - one.to <= kLongestReconnect) partition.before_writes.push_back(one);
   }
@@ -273,12 +273,15 @@ void UnsentWrites::add_given_up_to(
   for (const auto& [client, topics] : interests_) {
     for (const auto& [topic, interest] : topics) {
       if (is_counted(topic, client.value())) continue;
+      // A sticky partitioner need not come back to the partition.
+      const auto ended_in_outage = [&interest](const Interest::Partition& one) {
+        return one.stream_waited && interest.wrote <= *one.stream_waited + history::kStall;
+      };
       if (interest.in_blackout) unseen[topic].push_back(client.value());
       if (interest.wrote ? !interest.idle.empty()
                          : std::ranges::any_of(interest.idle, &IdleProcess::like_producer)) {
         idle[topic].push_back(client.value());
-      } else if (std::ranges::any_of(std::views::values(interest.partitions),
-                                     &Interest::Partition::stream_waits)) {
+      } else if (std::ranges::any_of(std::views::values(interest.partitions), ended_in_outage)) {
         silent[topic].push_back(client.value());
       }
     }

@@ -36,7 +36,7 @@ class UnsentWrites {
   }
   // It was writing steadily to the partition, and cannot reach the leader.
   void stream_waits(NodeIndex client, const std::string& topic, PartitionIndex partition) {
-    interests_[client][topic].partitions[partition].stream_waits = true;
+    interests_[client][topic].partitions[partition].stream_waited = run_.world().now();
   }
   // A process of the client may have started and ended while all brokers were down.
   void ran_unseen(NodeIndex client, const std::string& topic) {
@@ -84,7 +84,7 @@ class UnsentWrites {
       std::optional<Instant> wrote;
       Periods unreached;  // since it last wrote
       Periods before_writes;
-      bool stream_waits = false;  // until its next write
+      std::optional<Instant> stream_waited;  // last, since it wrote
     };
     std::map<PartitionIndex, Partition> partitions = {};
     std::vector<IdleProcess> idle = {};

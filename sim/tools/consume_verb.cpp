@@ -246,7 +246,7 @@ class Consuming {
       if (const Result<> known = await_stable_group(); !known)
         return refused(known.error().message);
       const bool busy = has_moved() || (verb_.group && !joined_);
-      const bool shown = !result.batches.empty() || !result.changes.empty();
+      const bool shown = !result.batches.empty() || !result.changes.empty() || stable_checks_ > 0;
       if (shown || (busy && !verb_.idle_timeout_ms)) idle_since = Clock::now();
       if (!result.errors.empty()) return refused(poll_error_text(result.errors.front()));
       if (idle_ms && Clock::now() - idle_since >= std::chrono::milliseconds(*idle_ms)) {

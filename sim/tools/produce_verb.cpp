@@ -31,7 +31,7 @@ constexpr std::int64_t kComplaintsMax = 10;
 // Fills in what the user has not set, so that it fits what the user has set: delivery.timeout.ms
 // must be at least linger.ms + request.timeout.ms. The config's parser reports invalid values.
 void add_derived_defaults(Properties& properties, std::int64_t timeout_ms) {
-  constexpr std::int64_t kLingerMs = 5, kRequestMsMax = 15'000;  // leaves time for a retry
+  constexpr std::int64_t kLingerMs = 5, kRequestMsMax = 30'000;
   const auto given_or = [&](const char* name, std::int64_t value) {
     if (const auto at = properties.find(name); at != properties.end())
       std::from_chars(at->second.data(), at->second.data() + at->second.size(), value);
@@ -40,14 +40,18 @@ void add_derived_defaults(Properties& properties, std::int64_t timeout_ms) {
   const std::int64_t limit = given_or("delivery.timeout.ms", INT32_MAX);
   const std::int64_t linger =
       given_or("linger.ms", std::min(limit, timeout_ms) > kLingerMs ? kLingerMs : 0);
-  const std::int64_t room = std::min({timeout_ms - kLingerMs, limit - linger, kRequestMsMax});
+  if (properties["acks"] == "0" || properties["acks"] == "1")
+    properties.emplace("enable.idempotence", "false");
+  std::int64_t room = std::min({timeout_ms - kLingerMs, limit - linger, kRequestMsMax});
+  // An idempotent producer keeps time for a retry, in case its leader hangs.
+  if (const auto own = properties.find("enable.idempotence");
+      own == properties.end() || own->second == "true")
+    room = std::min(room, std::max(timeout_ms, kRequestMsMax) / 2);
   const std::int64_t request = given_or("request.timeout.ms", std::max<std::int64_t>(room, 1));
   properties.emplace("linger.ms", std::to_string(linger));
   properties.emplace("request.timeout.ms", std::to_string(request));
   properties.emplace("delivery.timeout.ms", std::to_string(std::max(timeout_ms, linger + request)));
   properties.emplace("max.block.ms", std::to_string(timeout_ms));
-  if (properties["acks"] == "0" || properties["acks"] == "1")
-    properties.emplace("enable.idempotence", "false");
 }
 
 // Defaults, then --command-config, the verb's options and --set.

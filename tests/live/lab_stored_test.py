@@ -57,12 +57,12 @@ def stream(shop, count, **more):
         time.sleep(0.05)
 
 
-def stream_until_a_crash(lab, shop):
+def stream_until_a_crash(lab, shop, **more):
     """The lab times the crash: after a second without records, the stream would be over."""
     crash = lab.fault({'when': {'high watermark': 'orders-0', 'at least': 20}, 'delay': '300ms',
                        'crash': 'brokers'})
     shop.list_topics('orders', PATIENCE_S)
-    stream(shop, 20)
+    stream(shop, 20, **more)
     same(shop.flush(PATIENCE_S), 0)
     eventually(lambda: lab.status(crash)['state'] == 'on', 'the crash')
 
@@ -84,6 +84,20 @@ def test_a_stream_that_ends_in_an_outage_leaves_failed_in_doubt(producer):
         has(verdict, verdict='inconclusive')
         says(verdict['report'], 'it may have given up records')
         has(lab.judge(expect={'at most': {'failed': 0}, 'at least': {'acked': 20}}), verdict='pass')
+
+
+def test_a_stream_that_goes_on_in_another_partition_leaves_no_doubt():
+    with Lab('--topic', 'orders:2', '--set', 'broker.session.timeout.ms=3000') as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', reconnect_backoff_max_ms=200))
+        stream_until_a_crash(lab, shop, partition=0)
+        time.sleep(2)
+        lab.heal()
+        lab.leader()
+        time.sleep(1.5)
+        same(judged(lab, {'failed': 0}), 'inconclusive')
+        stream(shop, 1, partition=1)
+        same(shop.flush(PATIENCE_S), 0)
+        same(judged(lab, {'failed': 0}), 'pass')
 
 
 @with_each((50, 'inconclusive'), (0, 'pass'))

@@ -105,6 +105,29 @@ class FlippedBits(unittest.TestCase):
         self.assertEqual(result['counts']['bit rot'], 3)
         self.assertIn('R24', violated(result))
 
+    def test_a_checkpoint_that_a_starting_broker_has_yet_to_read_is_an_excuse(self):
+        case = {'duration': '60s', 'clients': [producer(rate='20/s')],
+                'topics': [{'name': 't', 'partitions': 2, 'replication.factor': 3}],
+                'cluster': {'config': {'log.initial.task.delay.ms': 500,
+                                       'log.flush.offset.checkpoint.interval.ms': 1000}}}
+        deletion = {'at': '3s', 'delete records': 't-0'}
+        for file, excused, first in ('replication', 'R9', []), ('log-start', 'R22', [deletion]):
+            faults = [*first, {'at': '10s', 'for': '1s', 'crash': 'broker(1)'},
+                      {'at': '10500ms', 'for': '4s',
+                       'disk slow': {'target': 'broker(1)', 'by': '100ms'}},
+                      {'at': '11050ms',
+                       'bit rot': {'target': 'broker(1)', 'path': f'logs/{file}-offset'}}]
+            runs = [run('--seed', str(seed), faults=faults, **case) for seed in range(1, 61)]
+            self.assertEqual(set().union(*map(violated, runs)), set())
+            self.assertTrue(any('bit-rot' in one['properties'][excused]['excuses'] for one in runs))
+
+
+class Members(unittest.TestCase):
+    def test_a_failed_heartbeat_may_start_a_classic_members_rebalance_timeout(self):
+        result = run('--seed', '88', **shipped('chaos/group-limits.json'))
+        self.assertEqual(violated(result), set())
+        self.assertGreater(result['properties']['G9']['checked'], 0)
+
 
 class PowerLoss(unittest.TestCase):
     def test_a_replica_that_had_synced_all_has_lost_no_data(self):
