@@ -119,8 +119,8 @@ bool compaction_removed(const world::World& world, const PartitionState& partiti
 }
 
 OffsetRanges kept_by_compaction(const world::World& world, const PartitionState& partition) {
-  if (partition.compactions.empty() || !partition.cuts.empty() || partition.misread ||
-      partition.assignments.size() > 1)
+  if (partition.compactions.empty() || partition.deleted || !partition.cuts.empty() ||
+      partition.misread || partition.assignments.size() > 1)
     return {};
   const Offset below = never_copied_again(partition);
   std::optional<OffsetRanges> common;

@@ -278,9 +278,9 @@ class Consuming {
       }
     }
     if (change.kind == OwnershipChange::Kind::kLost && !change.partitions.empty()) {
-      complain(
-          fmt::format("consume: group {} has removed this member; records may be printed again",
-                      config_.group_id));
+      complain(fmt::format("consume: has lost {} in group {}; records may be printed again",
+                           names_of({change.partitions.begin(), change.partitions.end()}),
+                           config_.group_id));
     }
     joined_ = change.kind == OwnershipChange::Kind::kAssigned;
     stable_checks_.reset();
