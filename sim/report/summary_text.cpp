@@ -215,9 +215,11 @@ std::vector<std::string> counts_line(const Outcome& outcome, scenario::Count::Tr
 std::vector<std::string> checks_line(const Outcome& outcome) {
   if (outcome.properties.empty()) return {};
   std::map<std::string_view, std::int64_t> with;  // by status
+  std::vector<std::string_view> all_excused;      // no other line names them
   std::int64_t excused = 0;
   for (const checkers::PropertyResult& one : outcome.properties) {
     ++with[one.status()];
+    if (one.status() == "not judged" && one.not_judged.empty()) all_excused.push_back(one.id);
     excused += static_cast<std::int64_t>(one.tally.excused());
   }
   return {Figures()
@@ -226,7 +228,8 @@ std::vector<std::string> checks_line(const Outcome& outcome) {
               .if_any(with["not judged"], "not judged")
               .if_any(with["did not apply"], "did not apply")
               .if_any(excused, excused == 1 ? "check excused" : "checks excused")
-              .text()};
+              .text() +
+          (all_excused.empty() ? "" : fmt::format(" (all of {})", fmt::join(all_excused, ", ")))};
 }
 
 std::string labelled(std::string_view label, const std::vector<std::string>& lines) {

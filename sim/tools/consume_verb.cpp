@@ -111,11 +111,12 @@ class Consuming {
       pattern_ = parsed.value();
     }
     loop_.on_signals({SIGINT, SIGTERM}, [this](int) {
+      ++signals_;
       interrupted_ = true;
       loop_.stop();
     });
     if (const auto error = look_up()) {
-      if (interrupted_) return ExitCode::kAsExpected;
+      if (interrupted_) return after_signal();
       return refused(*error);
     }
     live::ClientHost::Callbacks callbacks;
@@ -225,7 +226,10 @@ class Consuming {
   }
 
   ExitCode poll() {
-    auto idle_since = Clock::now();
+    auto idle_since = Clock::now(), joined_at = idle_since;
+    // A rebalance may wait for that long for another member.
+    const std::chrono::milliseconds join_limit(verb_.cluster.timeout_ms +
+                                               config_.max_poll_interval_ms);
     auto idle_ms = verb_.idle_timeout_ms;
     if (!idle_ms && verb_.exit_at_end) idle_ms = verb_.cluster.timeout_ms;
     while (!interrupted_) {
@@ -252,8 +256,18 @@ class Consuming {
       if (idle_ms && Clock::now() - idle_since >= std::chrono::milliseconds(*idle_ms)) {
         return idle(*idle_ms);
       }
+      if (joined_ || !verb_.group) joined_at = Clock::now();
+      if (verb_.exit_at_end && Clock::now() - joined_at >= join_limit) {
+        return refused(fmt::format(
+            "cannot join group {} within --timeout-ms and max.poll.interval.ms", config_.group_id));
+      }
     }
-    return ExitCode::kAsExpected;
+    return output_.full() || at_end() ? ExitCode::kAsExpected : after_signal();
+  }
+
+  [[nodiscard]] ExitCode after_signal() const {
+    return verb_.exit_at_end ? refused("interrupted before the end (--exit-at-end)")
+                             : ExitCode::kAsExpected;
   }
 
   // Records that were not printed are for the group's next reader: the positions go back to them.
@@ -278,9 +292,10 @@ class Consuming {
       }
     }
     if (change.kind == OwnershipChange::Kind::kLost && !change.partitions.empty()) {
-      complain(fmt::format("consume: has lost {} in group {}; records may be printed again",
-                           names_of({change.partitions.begin(), change.partitions.end()}),
-                           config_.group_id));
+      complain(fmt::format(
+          "consume: has lost {} in group {}, so records may be printed again; if stdout is read "
+          "slowly, lower max.poll.records",
+          names_of({change.partitions.begin(), change.partitions.end()}), config_.group_id));
     }
     joined_ = change.kind == OwnershipChange::Kind::kAssigned;
     stable_checks_.reset();
@@ -351,8 +366,11 @@ class Consuming {
   ConsumerConfig config_;
   SeekTarget start_;
   std::optional<client::TopicPattern> pattern_;  // in place of the topic
-  // A member needs its heartbeats.
-  RecordOutput output_{verb_, [this] { host_->pause(milliseconds(10)); }};
+  // A member needs its heartbeats. A second signal ends the wait.
+  RecordOutput output_{verb_, [this] {
+                         host_->pause(milliseconds(2));
+                         return signals_ < 2;
+                       }};
   live::Loop loop_;
   live::LogLines log_;
   std::unique_ptr<live::ClientHost> host_;
@@ -363,6 +381,7 @@ class Consuming {
   bool joined_ = false;               // it has an assignment, and does not wait for the next one
   std::optional<int> stable_checks_;  // in a row; set while an empty assignment may not be final
   Clock::time_point next_check_;
+  int signals_ = 0;
   bool interrupted_ = false;
   bool ended_ = false;  // the client
 };

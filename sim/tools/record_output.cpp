@@ -1,9 +1,11 @@
 #include "sim/tools/record_output.hpp"
 
 #include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
 
 #include <chrono>
-#include <future>
+#include <climits>
 
 #include "engine/protocol/records.hpp"
 #include "sim/command/output.hpp"
@@ -13,7 +15,25 @@ namespace {
 
 // Printed at once.
 constexpr std::size_t kPrintedBytes = std::size_t{256} * 1024;
-constexpr std::chrono::milliseconds kBlockedAfter{10};
+
+// A pipe that is ready takes PIPE_BUF bytes without blocking.
+bool print_in_pieces(std::string_view text, const std::function<bool()>& while_blocked) {
+  constexpr int kTurnMs = 20;
+  auto turn = std::chrono::steady_clock::now();
+  while (!text.empty()) {
+    // A reader that is slow but steady never blocks one piece for long.
+    if (std::chrono::steady_clock::now() - turn >= std::chrono::milliseconds(kTurnMs)) {
+      if (!while_blocked()) return false;
+      turn = std::chrono::steady_clock::now();
+    }
+    pollfd out{STDOUT_FILENO, POLLOUT, 0};
+    if (::poll(&out, 1, kTurnMs) <= 0) continue;
+    const std::string_view piece = text.substr(0, PIPE_BUF);
+    if (!print(piece)) return false;
+    text.remove_prefix(piece.size());
+  }
+  return true;
+}
 
 }  // namespace
 
@@ -93,13 +113,8 @@ std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
 }
 
 std::optional<ExitCode> RecordOutput::flush() {
-  bool written = out_.empty();
-  if (!written) {
-    const auto launch = verb_.group ? std::launch::async : std::launch::deferred;
-    std::future<bool> done = std::async(launch, [this] { return print(out_); });
-    while (done.wait_for(kBlockedAfter) == std::future_status::timeout) while_blocked_();
-    written = done.get();
-  }
+  const bool written =
+      out_.empty() || (verb_.group ? print_in_pieces(out_, while_blocked_) : print(out_));
   out_.clear();
   if (!written) {
     complain("consume: cannot write to stdout");

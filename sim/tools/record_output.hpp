@@ -23,9 +23,10 @@ inline constexpr Duration kPollWait = milliseconds(200);
 
 class RecordOutput {
  public:
-  // `while_blocked` is called again and again while stdout waits for its reader.
+  // For a member of a group, `while_blocked` is called again and again while stdout waits for its
+  // reader. It returns false to give up.
   // REQUIRES: verb outlives it.
-  RecordOutput(const ConsumeVerb& verb, std::function<void()> while_blocked)
+  RecordOutput(const ConsumeVerb& verb, std::function<bool()> while_blocked)
       : verb_(verb),
         while_blocked_(std::move(while_blocked)),
         columns_{.timestamp = verb.print_timestamp,
@@ -50,7 +51,7 @@ class RecordOutput {
   [[nodiscard]] std::optional<ExitCode> flush();
 
   const ConsumeVerb& verb_;
-  std::function<void()> while_blocked_;
+  std::function<bool()> while_blocked_;
   RecordColumns columns_;
   std::string out_;
   std::int64_t printed_ = 0;

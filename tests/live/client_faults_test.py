@@ -1,7 +1,9 @@
 """`produce`, `consume` and `groups` with injected errors, a full stdout and empty arguments."""
 
 import contextlib
+import select
 import shlex
+import signal
 import subprocess
 import sys
 import tempfile
@@ -71,6 +73,35 @@ def test_a_member_stays_in_its_group_while_stdout_is_blocked():
         same((member.returncode, len(printed.splitlines())), (0, 400))
         check('reads orders-0' not in errors, errors)
         same(tool(lab, READ).stdout, '')
+
+
+def test_a_second_signal_ends_the_wait_for_stdout():
+    with Lab('--topic', 'orders', '--set', 'group.initial.rebalance.delay.ms=0') as lab:
+        lab.client().produce([(str(number), 500 * 'v') for number in range(400)])
+        with started(lab, READ) as member:
+            eventually(lambda: select.select([member.stdout], [], [], 0)[0], 'the first records')
+            member.send_signal(signal.SIGINT)
+            member.terminate()
+            same(member.wait(PATIENCE_S), 4)
+        same(len(tool(lab, READ).stdout.splitlines()), 400)
+
+
+def test_a_member_that_cannot_join_has_not_reached_the_end():
+    with filled_lab() as lab:
+        tool(lab, f'{READ} --max-messages 1')
+        refuse(lab, 'JoinGroup', LOADING)
+        limits = '--timeout-ms 5000 --set max.poll.interval.ms=1000'
+        says(tool(lab, f'{READ} {limits}', code=1).stderr, 'cannot join group billing')
+
+
+def test_a_signal_before_the_end_fails():
+    with filled_lab() as lab:
+        refuse(lab, 'Fetch', 'NOT_LEADER_OR_FOLLOWER', **{'from': 'client(logarium-consume)'})
+        with started(lab, READ) as member:
+            member.stderr.readline()
+            member.terminate()
+            says(member.communicate(timeout=PATIENCE_S)[1], 'interrupted before the end')
+        same(member.returncode, 1)
 
 
 def test_an_empty_assignment_is_the_end_only_in_a_stable_group():

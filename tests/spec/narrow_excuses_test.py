@@ -5,7 +5,7 @@ Finds the program in $LOGARIUM."""
 import json
 import unittest
 
-from verdict_test import SCENARIOS, member, producer, run
+from verdict_test import SCENARIOS, call, member, producer, run
 
 THREE = [[1, 2, 3]]
 
@@ -151,6 +151,8 @@ class Names(unittest.TestCase):
             result = run(**shipped(f'excuses/{name}.json'))
             self.assertTrue(result['as_expected'])
             self.assertEqual(result['properties'][excused]['status'], 'not judged')
+            text = call(['run'], shipped(f'excuses/{name}.json')).stdout
+            self.assertRegex(text, rf'excused \(all of .*{excused}')
         result = run(**shipped('loss/forgotten-quorum.json'))
         self.assertEqual({one['status'] for one in result['properties'].values()}, {'not judged'})
 
