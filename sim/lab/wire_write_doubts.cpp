@@ -149,7 +149,8 @@ void WireFeed::look_for_gap(const Attempt& attempt, const Writing& writing) {
     return;
   const Instant made = timestamps_.waits_since(attempt);
   if (made + kLate >= attempt.sent && !(unreached && made < writing.last)) return;
-  // A single record or a burst need not have had earlier ones, unlike a part of a stream.
+  // A single record or a burst need not have had earlier ones. Nor need a stream that has waited
+  // for longer than the pause before it.
   constexpr std::size_t kFullBatchBytes = 8192;
   const protocol::Batch& batch = attempt.batch;
   const Writing kept{.last = attempt.sent,
@@ -158,7 +159,9 @@ void WireFeed::look_for_gap(const Attempt& attempt, const Writing& writing) {
                      .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0)};
   const std::int64_t age_ms = (attempt.sent - made - history::kStall).whole_ms();
   const bool goes_on = kept.records > 1 && kept.last_ms - kept.first_ms >= age_ms;
-  if (!goes_on && !kept.is_steady() && batch.size_bytes() < kFullBatchBytes) return;
+  const bool is_last_part =
+      kept.is_steady() && writing.gap_ms(batch) > (attempt.sent - made).whole_ms();
+  if (!goes_on && !is_last_part && batch.size_bytes() < kFullBatchBytes) return;
   const std::int64_t spacing_ms =
       std::max<std::int64_t>((writing.last_ms - writing.first_ms) / (writing.records - 1), 1);
   const std::int64_t gap_ms = std::min(writing.gap_ms(batch), Duration{attempt.sent.ns}.whole_ms());

@@ -252,7 +252,8 @@ void add_consume(CLI::App& app, ClientVerbs& verbs) {
       ->check(CLI::Range(0, 2'147'483'647));
   CLI::Option& offset = add_text(
       consume, "--offset", verb.offset,
-      "earliest, latest, or with --partition a number; by default auto.offset.reset, or latest");
+      "earliest, latest, or with --partition a number; auto.offset.reset changes the default");
+  offset.default_str("latest");
   consume.add_flag("--from-beginning", verb.from_beginning, "The same as --offset earliest")
       ->excludes(&offset);
   consume.add_option("--max-messages", verb.max_messages, "Exit after this many records")

@@ -106,7 +106,7 @@ def test_the_end_of_a_stream_shows_a_gap_and_a_burst_does_not(case):
     with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
         shop = confluent_kafka.Producer(config(lab, 'shop', reconnect_backoff_max_ms=200))
         stream_until_a_crash(lab, shop)
-        time.sleep(4)
+        time.sleep(12)  # far longer than the records will wait
         first_ms = int(time.time() * 1000) - 1000
         for number in range(10):
             shop.produce('orders', 'late', str(number), timestamp=first_ms + number * spacing_ms)
