@@ -7,6 +7,7 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/base/note_cluster.hpp"
+#include "engine/base/printable.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/live/buffers.hpp"
 #include "engine/live/kafka_directory.hpp"
@@ -76,10 +77,19 @@ Result<std::vector<KafkaDirectory>> inspect_directories(const ClusterPlan& plan)
   });
   if (used == directories.end()) return directories;
   std::size_t empty = 0;
+  std::string damage;
   for (std::size_t i = 0; i < plan.nodes.size(); ++i) {
-    if (voters.contains(plan.nodes[i].id) && !directories[i].has_metadata()) ++empty;
+    if (!voters.contains(plan.nodes[i].id)) continue;
+    if (!directories[i].has_metadata() || !directories[i].damage().empty()) ++empty;
+    if (damage.empty()) damage = directories[i].damage();
   }
   if (2 * empty <= voters.size()) return directories;
+  if (!damage.empty()) {
+    return Error{fmt::format(
+        "{}, and {} of {} controllers have no sound metadata log, so topics could be deleted; "
+        "restore the log from a copy, or truncate the file there to give up all later metadata",
+        damage, empty, voters.size())};
+  }
   const std::string& path =
       plan.nodes[static_cast<std::size_t>(used - directories.begin())].directory;
   if (used->is_kafkas() && empty == voters.size())
@@ -389,6 +399,7 @@ void Cluster::check_ready() {
   ready_ = true;
   cluster_id_ = server_of(*members_.front().host).setup()->cluster_id;
   tell_leaderless();
+  tell_missing_users();
   callbacks_.on_ready();
 }
 
@@ -441,6 +452,20 @@ void Cluster::tell_leaderless() {
     lost.election = note::ElectionKind::kNoLeader;
     const NoteLine line = line_of(Note(lost), {.image = image.get()});
     log_.line(line.level, newest.name(), line.text);
+  }
+}
+
+// Only a new cluster takes its first users from the plan.
+void Cluster::tell_missing_users() {
+  const Member& member = members_.front();
+  const metadata::ImageRef image = server_of(*member.host).image();
+  if (image == nullptr || image->features().empty()) return;
+  for (const auto& [user, credential] : member.plan.security.bootstrap.credentials) {
+    if (image->scram_credential(user) != nullptr) continue;
+    log_.line(Level::kWarning, "-",
+              fmt::format("the SCRAM user {} is not created, because the cluster exists already; "
+                          "add it with kafka-configs",
+                          printable(user.name)));
   }
 }
 

@@ -141,6 +141,7 @@ class Cluster final : public NodeWatcher {
   void admit_connections();
   [[nodiscard]] NoteLine line_for(const Note& note, const NameSources& names);
   void tell_leaderless();
+  void tell_missing_users();
   void check_ready();
   void tell_stranger(Member& member);
   void tell_settings(NodeHost& node);

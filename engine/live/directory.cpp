@@ -8,9 +8,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <system_error>
 
 #include "engine/live/system.hpp"
+#include "engine/log/checkpoint.hpp"
 
 namespace logarium::live {
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
@@ -46,13 +48,9 @@ void TemporaryDirectory::remove() {
 }
 
 std::string cluster_id_of(const std::string& directory) {
-  constexpr std::string_view kKey = "cluster.id=";
-  std::ifstream file(directory + "/meta.properties");
-  std::string line;
-  while (std::getline(file, line)) {
-    if (line.starts_with(kKey)) return line.substr(kKey.size());
-  }
-  return {};
+  std::ostringstream text;
+  text << std::ifstream(directory + "/meta.properties").rdbuf();
+  return log::decode_lines(text.view(), '=')["cluster.id"];
 }
 
 }  // namespace logarium::live

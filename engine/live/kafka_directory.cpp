@@ -63,6 +63,11 @@ std::vector<std::string> partitions_in(const fs::path& directory) {
   return partitions;
 }
 
+bool has_records(const fs::path& log) {
+  return std::ranges::any_of(segments_in(log),
+                             [](const auto& one) { return fs::file_size(one.second) > 0; });
+}
+
 // meta.properties with a directory.id, which Kafka before 3.7 does not write; "" when it has one.
 Result<std::string> completed_meta(const std::string& text, NodeId node) {
   if (text.empty()) return Error{"meta.properties is missing"};
@@ -208,6 +213,32 @@ Result<> check_no_foreign_folder(const fs::path& directory, bool taken_over) {
   return Ok{};
 }
 
+// A broker deletes a replica whose topic id it cannot read, and that may be the only copy.
+Result<> check_topic_ids(const fs::path& directory) {
+  for (const std::string& name : partitions_in(directory)) {
+    if (log::decode_partition_metadata(content_of(directory / name / log::kPartitionMetadata)) ||
+        !has_records(directory / name))
+      continue;
+    return Error{
+        fmt::format("{} has records, but no readable partition.metadata, so the broker would "
+                    "delete it; copy that file from another replica, or move the folder away",
+                    printable(name))};
+  }
+  return Ok{};
+}
+
+// Recovery would cut the log there, and with it the topics that were created later. An incomplete
+// last batch is what a crash leaves, and was never committed.
+std::string damage_in(const fs::path& log) {
+  for (const auto& [base, path] : segments_in(log)) {
+    SegmentFile file(path);
+    while (file.next()) continue;
+    if (file.rest() == SegmentFile::Rest::kDamaged || file.rest() == SegmentFile::Rest::kOldFormat)
+      return fmt::format("{} is damaged at byte {}", path.string(), file.position());
+  }
+  return {};
+}
+
 Error cannot_open(const std::string& directory, std::string_view cause) {
   return {fmt::format("cannot open {}, a directory of Apache Kafka: {}", directory, cause)};
 }
@@ -232,9 +263,17 @@ Result<KafkaDirectory> KafkaDirectory::inspect(const NodePlan& node,
       return cannot_open(node.directory, read.error().message);
     }
     directory.has_partitions_ = node.roles.broker && !partitions_in(node.directory).empty();
+    const fs::path metadata = fs::path(node.directory) / kMetadataLog;
+    const auto is_snapshot = [](const std::string& name) { return name.ends_with(".checkpoint"); };
+    directory.has_metadata_ =
+        has_records(metadata) ||
+        (!segments_in(metadata).empty() && std::ranges::any_of(names_in(metadata), is_snapshot));
+    if (node.roles.controller && !directory.is_kafkas()) directory.damage_ = damage_in(metadata);
     if (!node.roles.broker) return directory;
     if (const Result<> safe = check_no_foreign_folder(node.directory, directory.is_kafkas()); !safe)
       return refused(safe.error().message);
+    if (const Result<> named = check_topic_ids(node.directory); !named)
+      return refused(named.error().message);
   } catch (const fs::filesystem_error& error) {
     return refused(error.what());
   }
@@ -284,10 +323,6 @@ Result<> KafkaDirectory::read(const NodePlan& node, const std::set<NodeId>& vote
   topic_defaults_ = node.config.topic_defaults;
   warnings_ = passed_over(directory, found);
   return Ok{};
-}
-
-bool KafkaDirectory::has_metadata() const {
-  return !segments_in(fs::path(path_) / kMetadataLog).empty();
 }
 
 void KafkaDirectory::change_partitions() {

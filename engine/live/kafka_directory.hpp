@@ -6,8 +6,8 @@
 // nodes read Kafka's records themselves (engine/metadata/replay.hpp).
 //
 // For any other directory, and for one that is not there, both steps change nothing. inspect()
-// refuses one in which a broker would delete a folder that is no log, and for a broker in ZooKeeper
-// mode every directory with data that it did not write itself.
+// refuses one in which a broker would delete a folder that is no log or a log without a topic id,
+// and for a broker in ZooKeeper mode every directory with data that it did not write itself.
 
 #include <set>
 #include <string>
@@ -35,7 +35,9 @@ class KafkaDirectory {
   // Whether take_over() has partitions of Kafka to take.
   [[nodiscard]] bool is_kafkas() const { return image_ != nullptr; }
   // Whether it has a metadata log, whoever wrote it.
-  [[nodiscard]] bool has_metadata() const;
+  [[nodiscard]] bool has_metadata() const { return has_metadata_; }
+  // Where a controller's own metadata log is damaged; empty if it is not.
+  [[nodiscard]] const std::string& damage() const { return damage_; }
   [[nodiscard]] bool has_partitions() const { return has_partitions_; }
   // What the node's controller writes into the log if it begins a new cluster.
   [[nodiscard]] const FormattedCredentials& credentials() const { return credentials_; }
@@ -49,7 +51,8 @@ class KafkaDirectory {
   std::string new_meta_;      // what meta.properties shall hold; empty: it stays
   metadata::ImageRef image_;  // null: the partitions are not Kafka's, or not any more
   FormattedCredentials credentials_;
-  bool has_partitions_ = false;
+  bool has_metadata_ = false, has_partitions_ = false;
+  std::string damage_;
   NodeId node_;
   TopicConfig topic_defaults_;
   std::vector<std::string> warnings_;

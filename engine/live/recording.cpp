@@ -114,12 +114,12 @@ LastLog last_log(const std::string& folder) {
 }  // namespace
 
 Result<std::unique_ptr<Recording>> Recording::open(const RecordingOptions& options) {
-  if (lies_within(options.directory, options.data)) {
+  const std::string folder = options.directory + "/" + options.name;
+  if (lies_within(folder, options.data)) {
     return Error{
         fmt::format("recording: {} is inside the data directory {}; choose a directory outside it",
-                    options.directory, options.data)};
+                    folder, options.data)};
   }
-  const std::string folder = options.directory + "/" + options.name;
   std::error_code error;
   fs::create_directories(folder, error);
   if (error) {

@@ -317,6 +317,15 @@ void Reader::read_listeners() {
       plan_.warnings.push_back(fmt::format(
           "{}: advertised.listeners has {}, which is not in listeners, so it is not advertised",
           source(), one.name));
+    if (one.endpoint.host == "0.0.0.0")
+      plan_.warnings.push_back(
+          fmt::format("{}: advertised.listeners has the address 0.0.0.0 for {}, which other "
+                      "machines cannot connect to; Kafka refuses that",
+                      source(), one.name));
+    if (&*std::ranges::find(advertised, one.name, &Named::name) != &one)
+      plan_.warnings.push_back(
+          fmt::format("{}: advertised.listeners has {} more than once; the last one is used",
+                      source(), one.name));
   }
   for (const Named& listener : listeners) {
     ListenerPlan plan{listener.name, {}, listener.endpoint, {}};
@@ -372,7 +381,9 @@ void Reader::read_voters() {
     if (!id || !address || address->host.empty()) {
       return wrong(kName, "expected ID@HOST:PORT, found " + voter);
     }
-    plan_.voters[*id] = *address;
+    if (!plan_.voters.insert_or_assign(*id, *address).second)
+      plan_.warnings.push_back(fmt::format(
+          "{}: {} has node {} more than once; the last one is used", source(), kName, id->value()));
   }
   if (!id_known_ || !roles_known()) return;
   if (node_.roles.controller == plan_.voters.contains(node_.id)) return;

@@ -42,6 +42,13 @@ std::string conflict_of(const FilePlan& a, const FilePlan& b) {
     return fmt::format("both keep their logs in {}; give each its own log.dirs, or use --data",
                        a.node().directory);
   }
+  for (const auto& [inner, outer] : {std::pair(&a.node(), &b.node()), {&b.node(), &a.node()}}) {
+    if (real_directory(*inner).string().starts_with(real_directory(*outer).string())) {
+      return fmt::format(
+          "the log directory {} is inside {}; give each its own log.dirs, or use --data",
+          inner->directory, outer->directory);
+    }
+  }
   const bool both_named = !a.plan.cluster_id.empty() && !b.plan.cluster_id.empty();
   if (both_named && a.plan.cluster_id != b.plan.cluster_id)
     return "they have different cluster ids";

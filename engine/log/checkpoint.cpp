@@ -20,8 +20,11 @@ std::string_view trim(std::string_view text) {
   return text.substr(first, text.find_last_not_of(kSpaces) - first + 1);
 }
 
-// The values of "key<separator>value" lines; '#' begins a comment.
-std::map<std::string, std::string> properties(std::string_view text, char separator) {
+}  // namespace
+
+std::map<std::string, std::string> decode_lines(std::string_view text, char separator) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   std::map<std::string, std::string> values;
   while (!text.empty()) {
     const std::string_view line = trim(take_until(text, '\n'));
@@ -32,8 +35,6 @@ std::map<std::string, std::string> properties(std::string_view text, char separa
   }
   return values;
 }
-
-}  // namespace
 
 std::string_view take_until(std::string_view& text, char separator) {
   const std::size_t at = text.find(separator);
@@ -100,7 +101,7 @@ std::string encode_partition_metadata(Uuid topic) {
 }
 
 Result<Uuid> decode_partition_metadata(std::string_view text) {
-  const auto values = properties(text, ':');
+  const auto values = decode_lines(text, ':');
   const auto version = values.find("version");
   if (version == values.end() || version->second != "0") return Error{"expected version 0"};
   const auto id = values.find("topic_id");
@@ -115,7 +116,7 @@ std::string encode_meta(const MetaProperties& meta) {
 }
 
 Result<MetaProperties> decode_meta(std::string_view text) {
-  auto values = properties(text, '=');
+  auto values = decode_lines(text, '=');
   // ZooKeeper mode has version 0, and another name for the node's id.
   const bool old = values["version"] == "0" && values.contains("broker.id");
   if (!old && values["version"] != "1") return bad("expected version=1", values["version"]);

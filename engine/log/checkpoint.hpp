@@ -19,6 +19,10 @@ using OffsetMap = std::map<TopicPartition, Offset>;
 [[nodiscard]] std::string encode_offsets(const OffsetMap& offsets);
 [[nodiscard]] Result<OffsetMap> decode_offsets(std::string_view text);
 
+// The values of "key<separator>value" lines, also as an editor saves them; '#' begins a comment.
+[[nodiscard]] std::map<std::string, std::string> decode_lines(std::string_view text,
+                                                              char separator);
+
 // "version: 0" and "topic_id: <uuid>": partition.metadata (KIP-516).
 [[nodiscard]] std::string encode_partition_metadata(Uuid topic);
 [[nodiscard]] Result<Uuid> decode_partition_metadata(std::string_view text);

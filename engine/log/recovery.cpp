@@ -1,5 +1,7 @@
 #include "engine/log/recovery.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -484,6 +486,13 @@ void Recovery::end_segment(StepContext& ctx, const Identity& identity) {
 
 void Recovery::cut(StepContext& ctx, const Identity& identity, std::int64_t position) {
   Segment& segment = log_.segments[segment_];
+  if (!cutting_) {
+    ctx.warn(fmt::format(
+        "{} has an incomplete or damaged batch at byte {}; truncating the log at offset {}, which "
+        "removes {} bytes of this segment and {} later segments",
+        file_path(identity.directory, segment.base, kLogSuffix), position, log_.log_end.value(),
+        segment.size - position, log_.segments.size() - segment_ - 1));
+  }
   remove_segments_from(ctx, identity, segment_ + 1);
   FileOp op;
   op.kind = FileOpKind::kTruncate;

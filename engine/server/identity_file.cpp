@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/log/checkpoint.hpp"
 
 namespace logarium::server {
 namespace {
@@ -21,19 +21,6 @@ std::string_view version_of(IdentityFile::Mode mode) {
 }
 std::string_view id_key(IdentityFile::Mode mode) {
   return mode == IdentityFile::Mode::kKraft ? "node.id" : "broker.id";
-}
-
-std::map<std::string_view, std::string_view> properties_of(std::string_view text) {
-  std::map<std::string_view, std::string_view> values;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    const std::size_t equals = line.find('=');
-    if (line.starts_with('#') || equals == std::string_view::npos) continue;
-    values[line.substr(0, equals)] = line.substr(equals + 1);
-  }
-  return values;
 }
 
 }  // namespace
@@ -122,10 +109,10 @@ void IdentityFile::create(StepContext& ctx) {
 }
 
 IdentityFile::Outcome IdentityFile::parse(std::string_view text) const {
-  const auto values = properties_of(text);
+  const auto values = log::decode_lines(text, '=');
   const auto value = [&](std::string_view name) {
-    const auto at = values.find(name);
-    return at == values.end() ? std::string_view{} : at->second;
+    const auto at = values.find(std::string(name));
+    return at == values.end() ? std::string_view{} : std::string_view(at->second);
   };
   if (const std::string_view version = value("version"); version != version_of(mode_)) {
     const std::string_view other = version == "0"   ? "; the directory belongs to ZooKeeper mode"

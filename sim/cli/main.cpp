@@ -90,6 +90,13 @@ void add_serve_metadata(CLI::App& serve, ServeVerb& verb) {
       ->check(CLI::Range(0, 65'535));
 }
 
+// As from a shell variable that is not set.
+auto warn_if_empty(std::string_view warning) {
+  return [warning](const std::string& value) {
+    if (value.empty()) complain(warning);
+  };
+}
+
 void add_serve(CLI::App& app, Verbs& verbs) {
   CLI::App& serve = *app.add_subcommand("serve", "Run a live cluster on real sockets");
   CLI::Option& brokers =
@@ -102,8 +109,10 @@ void add_serve(CLI::App& app, Verbs& verbs) {
       *serve.add_option("--port", verbs.serve.port, "Port of the first broker; 0: any free ports")
            ->check(CLI::Range(0, 65'535))
            ->capture_default_str();
-  serve.add_option("--data", verbs.serve.data,
-                   "Data directory; by default a temporary one, removed at the end");
+  serve
+      .add_option("--data", verbs.serve.data,
+                  "Data directory; by default a temporary one, removed at the end")
+      ->each(warn_if_empty("warning: --data is empty, so it is ignored"));
   add_serve_metadata(serve, verbs.serve);
   CLI::Option& config =
       *serve
@@ -130,8 +139,10 @@ void add_serve(CLI::App& app, Verbs& verbs) {
                   "or zero (4.5)")
       ->check(CLI::IsMember({"any", "zero"}))
       ->capture_default_str();
-  serve.add_option("--record", verbs.serve.record,
-                   "Record every node's inputs in this directory, for `replay`");
+  serve
+      .add_option("--record", verbs.serve.record,
+                  "Record every node's inputs in this directory, for `replay`")
+      ->each(warn_if_empty("warning: --record is empty, so nothing is recorded"));
   serve.add_flag("--view", verbs.serve.view, "Show the cluster and all its events in the viewer");
   CLI::Option* metrics =
       serve.add_option("--metrics-port", verbs.serve.metrics_port,

@@ -74,6 +74,87 @@ def foreign_folders_are_not_deleted():
         check_kept(data, 1)
 
 
+def flip(path, position):
+    content = bytearray(path.read_bytes())
+    content[position] ^= 1
+    path.write_bytes(content)
+
+
+def a_damaged_metadata_log_is_refused():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        log = pathlib.Path(data, f'node-1/__cluster_metadata-0/{0:020}.log')
+        sound = log.read_bytes()
+        flip(log, 200)
+        check_refused(data, 1, f'{log} is damaged at byte')
+        log.write_bytes(b'')
+        check_refused(data, 1, 'missing on 1 of 1 controllers')
+        log.write_bytes(sound + sound[:70])  # as after a crash during a write
+        check_kept(data, 1)
+
+
+def a_minority_of_metadata_logs_may_be_damaged():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 3)
+        flip(pathlib.Path(data, f'node-2/__cluster_metadata-0/{0:020}.log'), 200)
+        check_kept(data, 3)
+
+
+def a_replica_without_its_topic_id_is_not_deleted():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        file = pathlib.Path(data, 'node-1/t-0/partition.metadata')
+        sound = file.read_bytes()
+        file.write_bytes(b'')
+        check_refused(data, 1, 't-0 has records, but no readable partition.metadata')
+        file.unlink()
+        check_refused(data, 1, 't-0 has records, but no readable partition.metadata')
+        file.write_bytes(sound)
+        check_kept(data, 1)
+
+
+def recovery_says_what_it_removes():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        log = pathlib.Path(data, f'node-1/t-0/{0:020}.log')
+        size = log.stat().st_size
+        flip(log, size - 2)
+        pathlib.Path(data, 'node-1/.kafka_cleanshutdown').unlink()
+        with Server(*options(data, 1)).await_ready() as server:
+            check(server.stop() == 0, 'exit code')
+            check(f't-0/{log.name} has an incomplete or damaged batch at byte 0; truncating the '
+                  f'log at offset 0, which removes {size} bytes' in server.log_text(),
+                  server.log_text())
+
+
+def meta_properties_may_be_saved_by_an_editor():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        file = pathlib.Path(data, 'node-1/meta.properties')
+        file.write_bytes(b'\xef\xbb\xbf' +
+                         file.read_bytes().replace(b'=', b' = ').replace(b'\n', b' \r\n'))
+        check_kept(data, 1)
+
+
+def options_without_effect_get_a_warning():
+    def user(name):
+        return '--add-scram', f'SCRAM-SHA-256=[name={name},password=secret]'
+    with tempfile.TemporaryDirectory() as data:
+        for users, ignored in (user('ann'), False), (user('ann') + user('bob'), True):
+            with Server(*options(data, 1), *users).await_ready() as server:
+                check(server.stop() == 0 and 'user ann' not in server.log_text(), 'ann')
+                check(('SCRAM user bob is not created' in server.log_text()) == ignored, 'bob')
+    with Server(*options('', 1), '--record', '').await_ready() as server:
+        check(all(f'{one} is empty' in server.log_text() for one in ('--data', '--record')),
+              server.log_text())
+
+
+def a_recording_must_not_land_in_a_nodes_directory():
+    with tempfile.TemporaryDirectory() as data:
+        code, said = run(*options(data, 1), '--record', data)
+        check(code == 4 and 'is inside the data directory' in said, f'{code}: {said}')
+
+
 def a_partition_may_be_a_symbolic_link():
     with tempfile.TemporaryDirectory() as data:
         fill(data, 1)
@@ -85,4 +166,8 @@ def a_partition_may_be_a_symbolic_link():
 if __name__ == '__main__':
     sys.exit(main([more_brokers_than_before_are_refused, a_minority_of_controllers_may_be_empty,
                    fewer_brokers_than_before_get_a_warning, foreign_folders_are_not_deleted,
-                   a_partition_may_be_a_symbolic_link]))
+                   a_partition_may_be_a_symbolic_link, a_damaged_metadata_log_is_refused,
+                   a_minority_of_metadata_logs_may_be_damaged,
+                   a_replica_without_its_topic_id_is_not_deleted, recovery_says_what_it_removes,
+                   meta_properties_may_be_saved_by_an_editor, options_without_effect_get_a_warning,
+                   a_recording_must_not_land_in_a_nodes_directory]))

@@ -116,12 +116,33 @@ def several_files_make_one_cluster_that_stops_in_good_order() -> None:
             check(seen == 'a\nb\n', seen)
 
 
+def addresses_that_kafka_refuses_get_a_warning() -> None:
+    port, quorum = free_ports(2)
+    with tempfile.TemporaryDirectory() as folder:
+        file = pathlib.Path(folder, 'server.properties')
+        file.write_text(
+            f'process.roles=broker,controller\nnode.id=1\nlog.dirs={folder}/data\n'
+            f'controller.listener.names=C\nlistener.security.protocol.map=C:PLAINTEXT,B:PLAINTEXT\n'
+            f'listeners=B://127.0.0.1:{port},C://127.0.0.1:{quorum}\n'
+            f'advertised.listeners=B://0.0.0.0:{port},B://127.0.0.1:{port}\n'
+            f'inter.broker.listener.name=B\n'
+            f'controller.quorum.voters=1@127.0.0.1:{quorum},1@127.0.0.1:{quorum}\n')
+        with Server(*configs(file)).await_ready() as server:
+            check(server.stop() == 0, server.log_text())
+            for warning in 'address 0.0.0.0 for B', 'has B more than once', 'node 1 more than once':
+                check(warning in server.log_text(), server.log_text())
+
+
 def files_that_make_no_cluster_are_refused() -> None:
     with tempfile.TemporaryDirectory() as folder:
         controller, one, two = files_of_cluster(folder)
         data = ('--data', f'{folder}/data')
         two.write_text(two.read_text() + 'controller.quorum.voters=5@127.0.0.1:1\n')
+        outer, inner = (pathlib.Path(folder, name) for name in ('outer', 'inner'))
+        outer.write_text(f'{controller.read_text()}log.dirs={folder}/k\n')
+        inner.write_text(f'{one.read_text()}log.dirs={folder}/k/broker-1\n')
         for arguments, expected in (
+                (configs(outer, inner), f'{folder}/k/broker-1 is inside {folder}/k;'),
                 (configs(controller, one), f'{controller} and {one}: both keep their logs in'),
                 ((*configs(one, one), *data), 'both have node.id=1'),
                 ((*configs(one, two), *data), 'have different controller.quorum.voters'),
@@ -138,4 +159,5 @@ if __name__ == '__main__':
                    bitnamis_variables_give_the_cluster_id,
                    mistakes_name_their_variables,
                    several_files_make_one_cluster_that_stops_in_good_order,
+                   addresses_that_kafka_refuses_get_a_warning,
                    files_that_make_no_cluster_are_refused]))
