@@ -1,11 +1,7 @@
 #include "sim/lab/wire_commits.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "engine/base/printable.hpp"
-#include "engine/base/time_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
@@ -148,10 +144,15 @@ void WireCommits::Committing::ends_announcement(Instant now) {
 
 void WireCommits::hear_membership(NodeIndex client, const Message& request) {
   const std::optional<bool> is_new = joins_as_new_member(request);
-  if (!is_new) return;
+  const auto api = static_cast<ApiKey>(request.api_key());
+  const bool joins = is_new == true || api == ApiKey::kJoinGroup || api == ApiKey::kSyncGroup;
+  if (!is_new && !joins) return;
   for (const std::string& group : protocol::touched_by(request).groups) {
     const Committer who{Committer::Kind::kOffsets, client.value(), group};
     Committing& state = committers_[who];
+    if (joins) state.hidden.end_refusals(true);
+    if (!is_new) continue;
+    state.lookup.reset();
     const std::optional<Instant> before = std::exchange(state.member_at, run_.world().now());
     const std::int64_t consumed = *is_new && before ? consumed_by(run_.history(), who) : 0;
     if (consumed == 0) continue;
@@ -160,7 +161,21 @@ void WireCommits::hear_membership(NodeIndex client, const Message& request) {
   }
 }
 
-// A transactional producer that starts sends nothing else until it has reached its coordinator.
+std::vector<WireCommits::Committing*> WireCommits::seekers(NodeIndex client,
+                                                           const Message& request) {
+  std::vector<Committing*> out;
+  if (!protocol::is<protocol::FindCoordinatorRequest>(request)) return out;
+  const protocol::TouchedResources touched = protocol::touched_by(request);
+  // A transactional producer that starts sends nothing else until it has reached its coordinator.
+  for (const std::string& id : touched.transactional_ids)
+    out.push_back(&committers_[{Committer::Kind::kTransactions, client.value(), id}]);
+  for (const std::string& group : touched.groups) {
+    const auto known = committers_.find({Committer::Kind::kOffsets, client.value(), group});
+    if (known != committers_.end() && known->second.present) out.push_back(&known->second);
+  }
+  return out;
+}
+
 void WireCommits::hear_lookup(NodeIndex client, const Message& request, const Message& response) {
   if (!protocol::is<protocol::FindCoordinatorRequest>(request)) return;
   const auto& found = protocol::as<protocol::FindCoordinatorResponse>(response);
@@ -169,8 +184,9 @@ void WireCommits::hear_lookup(NodeIndex client, const Message& request, const Me
                          return one.error_code != ErrorCode::kNone;
                        });
   const Instant now = run_.world().now();
-  for (const std::string& id : protocol::touched_by(request).transactional_ids) {
-    Committing& state = committers_[{Committer::Kind::kTransactions, client.value(), id}];
+  for (Committing* seeker : seekers(client, request)) {
+    Committing& state = *seeker;
+    state.lookup.reset();
     // A brief refusal of an earlier process is over.
     if (!std::exchange(state.starts, true) && state.cut_off && !state.is_cut_off() &&
         now - state.cut_off->to > history::kStall)
@@ -244,6 +260,8 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   if (static_cast<ApiKey>(request.api_key()) == ApiKey::kMetadata)
     hear_topics(request, asked_for_[client.value()]);
   hear_membership(client, request);
+  for (Committing* seeker : seekers(client, request))
+    seeker->lookup = seeker->lookup.value_or(run_.world().now());
   const std::optional<Committer> who = committer_of(client, request);
   if (!who) return;
   Committing& state = committers_[*who];
@@ -251,6 +269,7 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   if (!commits(request)) return;
   const Instant now = run_.world().now();
   state.goes_on(now);
+  state.lookup.reset();
   hear_topics(request, state.topics);
   if (protocol::is<protocol::InitProducerIdRequest>(request) &&
       !(stayed && state.attempt_ended > Instant{0})) {
@@ -320,6 +339,9 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
   Committing& state = committers_.at(*who);
   const Pending oldest = state.pending.extract(state.pending.lower_bound(line)).mapped();
   const ErrorCode error = commit_error(response);
+  if (protocol::is<protocol::OffsetCommitResponse>(response))
+    state.hidden.answered(line, {oldest.since, run_.world().now()},
+                          protocol::as<protocol::OffsetCommitResponse>(response));
   if (error == ErrorCode::kNone &&
       (ends_with_commit(request) == true || who->kind == Committer::Kind::kOffsets)) {
     state.failing = false;
@@ -348,8 +370,9 @@ void WireCommits::closed(Ledger::Line line) {
   writing_.erase(line);
   for (auto& [who, state] : committers_) {
     if (!state.pending.contains(line)) continue;
-    end_attempt(who, state, state.pending.lower_bound(line)->second.since,
-                ErrorCode::kNetworkException);
+    const Instant since = state.pending.lower_bound(line)->second.since;
+    state.hidden.unanswered(line, {since, run_.world().now()});
+    end_attempt(who, state, since, ErrorCode::kNetworkException);
     state.pending.erase(line);
   }
 }
@@ -379,6 +402,8 @@ void WireCommits::left(NodeIndex client) {
   for (auto& [who, state] : committers_) {
     if (who.client != client.value()) continue;
     state.starts = false;
+    state.lookup.reset();
+    state.hidden.end_refusals(true);
     if (!state.present && !state.member_at) continue;
     state.present = false;
     state.ends_announcement(run_.world().now());
@@ -407,7 +432,8 @@ void WireCommits::look(history::History& history, const CannotConnect& cannot_co
     const std::optional<PartitionRef> home = home_of(who);
     state.unreachable = home && cannot_connect(NodeIndex(who.client), *home);
     // After a failed attempt a client looks for its coordinator before it tries again.
-    const bool searches = will_retry(state.error) && !state.cut_off;
+    const bool searches = (will_retry(state.error) && !state.cut_off) ||
+                          (state.lookup && now - *state.lookup > kLate);
     if (!searches && !state.unreachable) continue;
     state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
   }
@@ -443,136 +469,6 @@ client::Blocker WireCommits::blocker(const Committer& who) const {
   out.kind = Blocker::Kind::kResponse;
   out.node = run_.world().node_id(state.pending.begin()->second.broker);
   return out;
-}
-
-// A client sends both requests in one call. The wire cannot tell whether that call still lasts.
-void WireCommits::add_withheld_offsets(const Committer& who, std::vector<history::Period>& doubts,
-                                       run::Evidence& evidence) const {
-  const Committing& state = committers_.at(who);
-  std::vector<history::Period> withheld = state.withheld;
-  if (const auto open = state.withheld_until(run_.world().now())) withheld.push_back(*open);
-  if (withheld.empty()) return;
-  doubts.insert(doubts.end(), withheld.begin(), withheld.end());
-  evidence.remarks.push_back(printable(fmt::format(
-      "{} sent no TxnOffsetCommit for {} s after AddOffsetsToTxn; its application may have been "
-      "blocked in sending offsets to the transaction",
-      who.key, in_seconds(time_covered(withheld), 1))));
-}
-
-// The application may have given up, or have nothing more to commit. A fenced producer is not meant
-// to commit again.
-void WireCommits::add_last_refusal(const Committer& who, std::vector<history::Period>& doubts,
-                                   run::Evidence& evidence) const {
-  const Committing& state = committers_.at(who);
-  if (state.error == ErrorCode::kNone || will_retry(state.error) || !state.pending.empty()) return;
-  const std::string client = run::client_name(run_, who.client);
-  const bool of_offsets = who.kind == Committer::Kind::kOffsets;
-  if (!of_offsets && (state.error == ErrorCode::kProducerFenced ||
-                      state.error == ErrorCode::kInvalidProducerEpoch)) {
-    evidence.remarks.push_back(printable(
-        fmt::format("{} got {} for {} and has not committed since: another producer has taken that "
-                    "transactional id, or its transaction has timed out",
-                    client, protocol::name_of(state.error), who.key)));
-    return;
-  }
-  const history::Period since{state.attempt_ended, run_.world().now()};
-  if (!of_offsets || !state.present || !run_.history().commit_waiters().at(who).failing() ||
-      since.length() <= history::kStall)
-    return;
-  doubts.push_back(since);
-  evidence.remarks.push_back(printable(fmt::format(
-      "the last offset commit of {} for group {} failed with {}, and it has sent none for {} s",
-      client, who.key, protocol::name_of(state.error), in_seconds(since.length(), 1))));
-}
-
-// `doubts` begins with the waits that count.
-void WireCommits::add_loops(const Committer& who, const std::vector<history::Period>& loops,
-                            std::vector<history::Period>& doubts, run::Evidence& evidence) const {
-  std::vector<history::Period> all = doubts;
-  all.insert(all.end(), loops.begin(), loops.end());
-  if (time_covered(all) - time_covered(doubts) <= history::kStall) return;
-  doubts = std::move(all);
-  evidence.remarks.push_back(printable(fmt::format(
-      "{} ended again and again without committing {} {}, for up to {} s; it may have been in a "
-      "crash loop",
-      run::client_name(run_, who.client),
-      who.kind == Committer::Kind::kOffsets ? "offsets of group" : "a transaction of", who.key,
-      in_seconds(time_covered(loops), 1))));
-}
-
-std::optional<std::pair<std::string, ErrorCode>> WireCommits::failing_transactions(
-    const run::Evidence& evidence) const {
-  std::set<std::string> committed;
-  for (const auto& [who, state] : committers_) {
-    if (who.kind == Committer::Kind::kTransactions && state.committed > Instant{0})
-      committed.insert(who.key);
-  }
-  for (const auto& [who, state] : committers_) {
-    if (who.kind == Committer::Kind::kTransactions && state.error != ErrorCode::kNone &&
-        !committed.contains(who.key) && !evidence.uncovered.contains(who))
-      return std::pair(who.key, state.error);
-  }
-  return std::nullopt;
-}
-
-void WireCommits::add_doubts_to(run::Evidence& evidence,
-                                const std::set<history::ClientId>& earlier) const {
-  const auto& waiters = run_.history().commit_waiters();
-  std::map<Committer, std::vector<history::Period>> possible;
-  const auto counted = [&](const Committer& who) {
-    return waiters.contains(who) ? waiters.at(who).periods(run_.world().now())
-                                 : std::vector<history::Period>{};
-  };
-  std::map<Committer, std::vector<history::Period>> loops;
-  for (const auto& [work, periods] : loops_.all(run_.world().now())) {
-    std::vector<history::Period>& own = loops[last_in_loop_.at(work)];
-    own.insert(own.end(), periods.begin(), periods.end());
-  }
-  for (const auto& [who, state] : committers_) {
-    if (earlier.contains(who.client) ||
-        (!evidence.topics.empty() && !evidence.covers_any(topics_of(who)))) {
-      evidence.uncovered.insert(who);
-      continue;
-    }
-    std::vector<history::Period> all = counted(who);
-    add_loops(who, loops[who], all, evidence);
-    all.insert(all.end(), state.doubts.begin(), state.doubts.end());
-    if (state.is_cut_off()) all.push_back(*state.cut_off);
-    add_last_refusal(who, all, evidence);
-    if (const auto expelled = times_expelled(who); !expelled.empty()) {
-      all.insert(all.end(), expelled.begin(), expelled.end());
-      evidence.remarks.push_back(printable(fmt::format(
-          "{} joined group {} again as a new member, and committed nothing for {} s; its client "
-          "may have refused commits without sending them",
-          run::client_name(run_, who.client), who.key, in_seconds(time_covered(expelled), 1))));
-    }
-    if (!state.late_starts.empty()) {
-      all.insert(all.end(), state.late_starts.begin(), state.late_starts.end());
-      evidence.remarks.push_back(printable(fmt::format(
-          "the producer of {} may have tried to start for up to {} s while it reached no broker",
-          who.key, in_seconds(time_covered(state.late_starts), 1))));
-    }
-    add_withheld_offsets(who, all, evidence);
-    if (all.empty()) continue;
-    std::set<Committer> affected{who};
-    // The count of offset commits leaves transactions out, so a limit on it must not just pass.
-    for (const std::string& group : state.groups) {
-      affected.insert({Committer::Kind::kOffsets, who.client, group});
-      for (const history::Reader& reader : run_.history().readers()) {
-        if (reader.group != group) continue;
-        for (const history::ClientId client : reader.clients)
-          affected.insert({Committer::Kind::kOffsets, client, group});
-      }
-      evidence.remarks.push_back(printable(fmt::format(
-          "transactions of {} commit the offsets of group {}, and waited for up to {} s; the count "
-          "for that is \"seconds without commits\"",
-          who.key, group, in_seconds(time_covered(all), 1))));
-    }
-    for (const Committer& one : affected)
-      possible[one].insert(possible[one].end(), all.begin(), all.end());
-  }
-  for (const auto& [who, periods] : possible)
-    evidence.doubtful_commits[who] = time_covered(periods) - time_covered(counted(who));
 }
 
 }  // namespace logarium::lab

@@ -12,6 +12,7 @@
 
 #include "sim/impact/evidence.hpp"
 #include "sim/lab/crash_loops.hpp"
+#include "sim/lab/hidden_commit_waits.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_timestamps.hpp"
 #include "sim/world/world.hpp"
@@ -85,6 +86,8 @@ class WireCommits {
     std::vector<history::Period> late_starts;  // outages just before a process's first request
     std::set<std::string> groups;              // whose offsets its transactions commit
     std::set<std::string> topics;              // that it has written to or committed offsets for
+    HiddenCommitWaits hidden;
+    std::optional<Instant> lookup;  // since when its FindCoordinator has had no response
 
     std::optional<Instant> member_at;  // its process's last join or heartbeat
     std::optional<Rejoined> rejoined;
@@ -101,6 +104,8 @@ class WireCommits {
   };
 
   void hear_membership(NodeIndex client, const Message& request);
+  // Those that the FindCoordinator request is for. A group's must have shown that it may commit.
+  [[nodiscard]] std::vector<Committing*> seekers(NodeIndex client, const Message& request);
   void hear_lookup(NodeIndex client, const Message& request, const Message& response);
   [[nodiscard]] std::optional<PartitionRef> home_of(const history::Committer& who) const;
   void hear_topics(const Message& request, std::set<std::string>& topics) const;
@@ -114,6 +119,8 @@ class WireCommits {
                         run::Evidence& evidence) const;
   void add_withheld_offsets(const history::Committer& who, std::vector<history::Period>& doubts,
                             run::Evidence& evidence) const;
+  void add_hidden(const history::Committer& who, std::vector<history::Period>& doubts,
+                  run::Evidence& evidence) const;
   void add_loops(const history::Committer& who, const std::vector<history::Period>& loops,
                  std::vector<history::Period>& doubts, run::Evidence& evidence) const;
   void end_attempt(const history::Committer& who, Committing& state, Instant since,

@@ -131,6 +131,8 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] std::optional<client::Blocker> former_leader(NodeIndex client,
                                                              PartitionRef ref) const;
   [[nodiscard]] bool is_still_writing(const Peer& peer, PartitionRef ref) const;
+  [[nodiscard]] std::optional<history::Period> silent_since_failure(const Peer& peer,
+                                                                    PartitionRef ref) const;
   void end_attempts(const Ledger::Entry& entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);

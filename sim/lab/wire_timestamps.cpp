@@ -208,7 +208,7 @@ void WireTimestamps::link_retries(const Attempt& attempt, Flow& flow, Wait& wait
     const bool keeps_timestamp = time_of(record.timestamp).value_or(kNever) <= failed + kClockError;
     if (!keeps_timestamp && attempt.sent - failed > kLate &&
         failed < std::max(flow.passed, flows_.at({client, partition}).passed)) {
-      wait.overtaken = std::max(wait.overtaken, attempt.sent - made);
+      wait.unseen = std::max(wait.unseen, attempt.sent - made);
       continue;
     }
     wait.first_made.resize(index, attempt.sent);
@@ -362,6 +362,10 @@ void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transac
                                     first_contacts_.at(attempt.client->node)});
     const bool held = flow.still_hindered() || (flow.hindered && flow.hindered->to >= since);
     wait.since = held ? std::max(since, flow.hindered->from) : attempt.sent;
+    // Its records may have queued behind late or throttled responses.
+    const auto trouble = troubles_.find(attempt.client->node);
+    if (!held && trouble != troubles_.end() && attempt.sent - trouble->second.to <= kLate)
+      wait.unseen = std::max(wait.unseen, attempt.sent - std::max(since, trouble->second.from));
   } else if (flow.still_hindered() && attempt.sent - flow.hindered->to <= kLongestReconnect &&
              (!made ||
               (stamps_when_it_sends(attempt) && flow.sought && *made > flow.hindered->to))) {

@@ -75,9 +75,9 @@ class WireTimestamps {
   [[nodiscard]] Duration doubt(const Attempt& attempt) const {
     return waits_[attempt.number].doubt;
   }
-  // The same for their latency, which is also in doubt if they may be a late retry.
+  // The same for their latency, which is also in doubt if they may have queued or be a late retry.
   [[nodiscard]] Duration latency_doubt(const Attempt& attempt) const {
-    return std::max(doubt(attempt), waits_[attempt.number].overtaken);
+    return std::max(doubt(attempt), waits_[attempt.number].unseen);
   }
   // One value for each record of an attempt that is acknowledged now.
   void add_latencies(const Attempt& attempt, history::Latencies& latencies) const;
@@ -139,7 +139,7 @@ class WireTimestamps {
     Instant since;
     Duration doubt;
     history::Period held = {};
-    Duration overtaken = {};  // since a failure with its content, which later records have passed
+    Duration unseen = {};  // latency in a queue, or since a failure that later records have passed
     std::vector<Instant> first_made = {};  // by record, if any is a retry with a new timestamp
   };
   // A batch that a consumer was sent long after its first timestamp.

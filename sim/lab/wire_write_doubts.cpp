@@ -226,15 +226,40 @@ std::vector<history::Period> WireFeed::counted(const Work& loop) const {
   return out;
 }
 
+// A producer that stays connected after a failure, as after a fatal error, may fail records itself.
+std::optional<history::Period> WireFeed::silent_since_failure(const Peer& peer,
+                                                              PartitionRef ref) const {
+  const Writing& writing = peer.writing.at(ref);
+  const history::Partition& partition = run_.history().partitions().at(ref);
+  const history::Period since{writing.last, run_.world().now()};
+  const auto goes_on = [&since](const auto& one) { return one.second.ended > since.from + kLate; };
+  const auto waiter = partition.waiters.find(writing.writer);
+  if (!writing.unacked || !writing.is_steady() || peer.lines.empty() || partition.deleted ||
+      since.length() <= history::kStall || std::ranges::any_of(peer.written, goes_on) ||
+      waiter == partition.waiters.end() || waiter->second.waited_after(since.from + kLate))
+    return std::nullopt;
+  return since;
+}
+
 void WireFeed::add_doubtful_waits_to(run::Evidence& evidence) const {
   const auto topic_of = [this](const Work& work) -> const std::string& {
     return run_.history().partitions().lower_bound(work.second)->second.topic;
   };
   auto periods = unconnected_;
+  std::set<history::WriterId> told;
   for (const auto& [client, peer] : peers_) {
     for (const auto& [ref, writing] : peer.writing) {
       if (const auto period = writing.in_doubt(kNever))
         periods[{writing.writer, ref}].push_back(*period);
+      const auto silent = silent_since_failure(peer, ref);
+      if (!silent) continue;
+      periods[{writing.writer, ref}].push_back(*silent);
+      const std::string& topic = topic_of({writing.writer, ref});
+      if (!evidence.covers(topic) || !told.insert(writing.writer).second) continue;
+      evidence.remarks.push_back(printable(fmt::format(
+          "the last write of {} to {} failed, and it has sent none for {} s; it may have stopped "
+          "after a fatal error",
+          run::client_name(run_, client.value()), topic, in_seconds(silent->length(), 1))));
     }
   }
   std::map<Work, Duration> all = doubts_;
