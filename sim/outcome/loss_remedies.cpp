@@ -128,16 +128,26 @@ std::string blame_text(const checkers::LossFacts& facts, const Durability& now,
 
 SettingChange all_acks() { return {"client:", "acks", "1", "all"}; }
 
-std::vector<SettingChange> changes_between(const Durability& now, const Durability& safer,
-                                           const scenario::Model& model, const std::string& topic) {
-  const auto is_listed = [&topic](const scenario::Topic& one) {
+// Whether the scenario has configs of its own for the topic.
+bool is_listed(const scenario::Model& model, const std::string& topic) {
+  const auto is_it = [&topic](const scenario::Topic& one) {
     return one.name == topic && !one.implied;
   };
-  const bool listed = std::ranges::any_of(model.topics, is_listed) ||
-                      std::ranges::any_of(model.faults, [&](const scenario::Fault& fault) {
-                        const auto* created = fault.action.as<scenario::faults::CreateTopic>();
-                        return created != nullptr && is_listed(created->topic);
-                      });
+  return std::ranges::any_of(model.topics, is_it) ||
+         std::ranges::any_of(model.faults, [&](const scenario::Fault& fault) {
+           const auto* created = fault.action.as<scenario::faults::CreateTopic>();
+           return created != nullptr && is_it(created->topic);
+         });
+}
+
+SettingChange sync_each_append(const scenario::Model& model, const std::string& topic) {
+  if (!is_listed(model, topic)) return {"broker:", "log.flush.interval.messages", "", "1"};
+  return {fmt::format("topic:{}:", topic), "flush.messages", "", "1"};
+}
+
+std::vector<SettingChange> changes_between(const Durability& now, const Durability& safer,
+                                           const scenario::Model& model, const std::string& topic) {
+  const bool listed = is_listed(model, topic);
   const std::string scope = listed ? fmt::format("topic:{}:", topic) : "broker:";
   std::vector<SettingChange> out;
   if (safer.unclean_elections != now.unclean_elections)
@@ -159,6 +169,17 @@ std::vector<SettingChange> changes_between(const Durability& now, const Durabili
 bool is_cause(const LossEvent& loss, const GhostCut& cut) {
   return destroys_records(loss) &&
          std::ranges::count(cut.judgement.causes, loss.cause.event, &checkers::Cause::event) > 0;
+}
+
+// Whether the new leader had written all of the records, and lacks them only for want of a sync.
+bool lost_unsynced(const PartitionState& partition, const GhostCut& cut) {
+  bool unsynced = false;
+  for (const LossEvent& loss : partition.losses) {
+    if (loss.replica != cut.leader || !is_cause(loss, cut)) continue;
+    if (loss.kind == LossEvent::Kind::kWipe) return false;
+    unsynced = unsynced || (loss.from <= cut.from && loss.held >= cut.to);
+  }
+  return unsynced;
 }
 
 // A replica that was down when the leader started shows only later what it has kept.
@@ -211,6 +232,10 @@ void add_remedies(Outcome& outcome, const Run& run) {
     const std::optional<Remedy> remedy = remedy_for(run, *partition, *cut, now);
     if (!remedy) {
       loss.advice = last_copy_text(*partition, *cut);
+      if (!lost_unsynced(*partition, *cut)) continue;
+      loss.remedy = {sync_each_append(run.plan().model, partition->promise.name)};
+      loss.advice += fmt::format("{}to prevent it: {}, which syncs every append",
+                                 loss.advice.empty() ? "" : "; ", changes_text(loss.remedy));
       continue;
     }
     loss.explanation = blame_text(*cut->judgement.facts, now, *remedy,

@@ -262,10 +262,19 @@ class Remedies(Case):
         loss, = result['explained_losses']
         self.assertEqual((loss['remedy'], loss['advice']), ([], advice))
         self.assertNotIn('loss_experiment', result)
-        for setting in useless:
+        self.do_not_help(useless, faults, topic, loss)
+
+    def needs_syncs(self, faults, topic, advice, *useless):
+        loss = self.needs(faults, topic, 'topic:t:flush.messages=1')
+        self.assertEqual(loss['advice'],
+                         f'{advice}; to prevent it: flush.messages=1, which syncs every append')
+        self.do_not_help(useless, faults, topic, loss)
+
+    def do_not_help(self, settings, faults, topic, loss):
+        for setting in settings:
             self.assertNotIn(setting.split('=')[0], loss['explanation'])
             self.assertGreaterEqual(outcome(faults, topic, options=['--set', setting])
-                                    ['counts']['lost'], result['counts']['lost'])
+                                    ['counts']['lost'], outcome(faults, topic)['counts']['lost'])
 
     def test_an_unclean_election_is_blamed_only_if_the_last_copy_survives(self):
         topic = {'assignment': [[1, 2]], 'config': {MIN_ISR: 2, UNCLEAN: True}}
@@ -278,11 +287,20 @@ class Remedies(Case):
 
     def test_a_clean_election_would_have_chosen_the_same_replica(self):
         """Broker 1 is not eligible after its crash, and broker 2 is the last known leader."""
-        self.has_no_remedy([{'at': '10s', 'for': '25s', 'crash': 'broker(1)'},
-                            {'at': '14s', 'for': '8s', 'power loss': 'broker(2)'}],
-                           {'assignment': [[1, 2]], 'config': {MIN_ISR: 2, UNCLEAN: True}},
-                           'broker-1 still had some of the records, but was not elected',
-                           f'{UNCLEAN}=false')
+        self.needs_syncs([{'at': '10s', 'for': '25s', 'crash': 'broker(1)'},
+                          {'at': '14s', 'for': '8s', 'power loss': 'broker(2)'}],
+                         {'assignment': [[1, 2]], 'config': {MIN_ISR: 2, UNCLEAN: True}},
+                         'broker-1 still had some of the records, but was not elected',
+                         f'{UNCLEAN}=false')
+
+    def test_only_syncs_survive_the_power_loss_of_all_brokers(self):
+        for cluster in ({}, {'metadata': 'zookeeper'}):
+            self.needs([{'at': '5s', 'for': '2s', 'power loss': 'brokers'}], {},
+                       'topic:t:flush.messages=1', cluster=cluster)
+        wiped = outcome([{'at': '5s', 'for': '2s', 'power loss': 'broker(3)'},
+                         {'at': '8s', 'for': '2s', 'wipe': 'brokers'}],
+                        {'assignment': [[3]], 'config': {MIN_ISR: 1}})
+        self.assertEqual([one['remedy'] for one in wiped['explained_losses']], [[]])
 
     def test_settings_that_help_only_together(self):
         topic = {'config': {MIN_ISR: 1, UNCLEAN: True}}
@@ -310,9 +328,9 @@ class Remedies(Case):
     def test_the_fault_that_destroyed_the_last_copy(self):
         faults = [{'at': '10s', 'for': '20s', 'power loss': ['broker(1)', 'broker(3)']},
                   {'at': '11s', 'for': '20s', 'wipe': 'broker(2)'}]
-        self.has_no_remedy(faults, {'config': {MIN_ISR: 1, UNCLEAN: True}},
-                           'the last copy was destroyed when the disk of broker-2 was wiped',
-                           f'{UNCLEAN}=false', f'{MIN_ISR}=3')
+        self.needs_syncs(faults, {'config': {MIN_ISR: 1, UNCLEAN: True}},
+                         'the last copy was destroyed when the disk of broker-2 was wiped',
+                         f'{UNCLEAN}=false', f'{MIN_ISR}=3')
 
     def test_a_change_that_has_emptied_the_elr_is_the_cause(self):
         result = outcome([*LAST_IN_SYNC, change('25s', MIN_ISR, 2)], {'config': {MIN_ISR: 3}})
@@ -326,7 +344,7 @@ class Remedies(Case):
             result = outcome([*faults, moved], topic)
             return result['explained_losses'][0]['remedy']
         both = {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}
-        self.assertEqual(remedy(2, [1, 2, 3], both), [])
+        self.assertEqual(remedy(2, [1, 2, 3], both), ['topic:t:flush.messages=1'])
         self.assertEqual(remedy(1, [1], *ALONE), [f'topic:t:{MIN_ISR}=2'])
 
     def test_a_remedy_reaches_a_topic_that_a_fault_creates(self):
