@@ -212,9 +212,7 @@ struct ClusterState::Folder {
   }
   void operator()(const note::SegmentCompacted& n) const {
     PartitionState& partition = self.partition(n.partition);
-    if (n.next <= partition.compacted_below) return;
-    partition.compacted_below = n.next;
-    partition.compactions[n.next] = at.event;
+    partition.compacted_below = std::max(partition.compacted_below, n.next);
   }
   void operator()(const note::HighWatermarkMoved& n) const {
     PartitionState& partition = self.partition(n.partition);

@@ -20,6 +20,7 @@
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 #include "sim/archive/packed.hpp"
+#include "sim/checkers/compacted_records.hpp"
 #include "sim/checkers/excuses.hpp"
 #include "sim/checkers/group_state.hpp"
 #include "sim/checkers/producer_expiry.hpp"
@@ -284,7 +285,7 @@ struct PartitionState : cluster::Partition {
   std::vector<Reader> readers;  // in the order in which they showed up
   // Each log start that removed more than any replica had before, with its event.
   std::map<Offset, std::uint64_t> removals;
-  std::map<Offset, std::uint64_t> compactions;  // the same for compacted_below
+  CompactedRecords compacted;  // below compacted_below
 
   // False for a partition that only a client has named.
   [[nodiscard]] bool exists() const { return !replicas.empty() || !states.empty(); }
@@ -378,8 +379,8 @@ struct PartitionState : cluster::Partition {
   [[nodiscard]] bool misled() const { return misread && misread->ended == 0; }
   // Why the record at the offset may be gone: it was removed or compacted, or its topic deleted.
   [[nodiscard]] std::optional<Excuse> gone(Offset offset) const;
-  // From here on no replica had removed or compacted a record by that event.
-  [[nodiscard]] Offset whole_from(std::uint64_t event) const;
+  // From here on no replica's retention or DeleteRecords had removed a record by that event.
+  [[nodiscard]] Offset retained_from(std::uint64_t event) const;
   // The replica leads no more in the epoch that it had, if it did.
   void steps_down(const ReplicaState& replica, std::uint64_t event);
   void replica_removed(NodeId id, std::uint64_t event) {
@@ -516,6 +517,11 @@ class ClusterState {
   // After apply(), with the same note.
   void follow_producers(const world::World& world, const At& at, const Note& note) {
     producer_expiry_.hear(*this, sends_, world, at, note);
+  }
+  // After apply(), with the same note.
+  void follow_compaction(const world::World& world, const At& at, const note::SegmentCompacted& n) {
+    partition(n.partition)
+        .compacted.add(n.base, n.next, left_by_cleaner(world, at.node, n), at.time);
   }
   [[nodiscard]] const RemovedState& removed() const { return removed_; }
   [[nodiscard]] RemovedState& removed() { return removed_; }

@@ -27,9 +27,9 @@ constexpr std::array kExcuses = {
         "T7, a coordinator whose log lacks its start.",
         "scenarios/excuses/removed-records.json"},
     ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
-              "Compaction may have removed the record. R18 checks the remaining records.",
-              "Offsets that the log cleaner has processed; for G6, T5 and K7, by the time of the "
-              "commit or poll. For K1 and K2, not a record that every replica still has.",
+              "Compaction removed the record. R18 checks the remaining records.",
+              "Offsets that any replica's log cleaner has removed; for G6, T5 and K7, by the time "
+              "of the commit or poll. For R13, the batches that a cleaner has processed.",
               "scenarios/loss/missed-deletion.json"},
     ExcuseRow{
         Excuse::kDeletedTopic, "deleted-topic",
@@ -83,7 +83,8 @@ constexpr std::array kExcuses = {
         "That replica; for a checkpoint file, all replicas of the broker from its next start. "
         "R9 and R19 excuse one difference for each bit, R19 not for a bit that "
         "is still in its segment. For R17, the age of the segment whose time index has the "
-        "bit. For K3 in a lab, its partition.",
+        "bit. For L3, L7, L8 and L10, a reader that has not passed the bit. For K3 in a lab, its "
+        "partition.",
         "scenarios/excuses/bit-rot.json"},
     ExcuseRow{Excuse::kNoLeader, "no-leader", "R3 T3 L6 L7 L8 K2",
               "A partition has no leader at the end. L2 and the verdict report that.",

@@ -22,6 +22,11 @@ struct Span {
   auto operator<=>(const Span&) const = default;
 };
 using Spans = std::vector<Span>;
+// Offsets that retention had not removed when the group committed past them.
+struct Present {
+  Offset from, to;
+  Instant at;  // compaction removed nothing between that and the commit
+};
 struct Work {
   Spans spans;  // those that follow one another are joined
   std::uint64_t batches = 0;
@@ -78,13 +83,13 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     const PartitionState* records = state.find(commit.partition);
     if (records == nullptr || records->deleted) return;
     last_commits_[{commit.group, commit.partition}] = commit.offset;
-    const Span span{records->whole_from(at.event), commit.offset};
-    Spans& spans = present_[{commit.group, commit.partition}];
-    if (!spans.empty() && span.from <= spans.back().to) {
-      spans.back().to = std::max(spans.back().to, span.to);
-    } else if (span.from < span.to) {
-      spans.push_back(span);
-    }
+    std::vector<Present>& spans = present_[{commit.group, commit.partition}];
+    const Offset from =
+        std::max(records->retained_from(at.event), spans.empty() ? Offset(0) : spans.back().to);
+    if (commit.offset <= from) return;
+    if (spans.empty() || spans.back().to < from || records->compacted.any_after(spans.back().at))
+      spans.push_back({from, commit.offset, at.time});
+    spans.back().to = commit.offset;
   }
 
   // What the applications of all members have dealt with, by group and partition.
@@ -130,7 +135,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     // What lies below the first record that the group read is not its business.
     Offset reached = dealt_with.front().from;
     const auto found = present_.find({c.group.ref, c.partition.ref});
-    const Spans present = found == present_.end() ? Spans{} : found->second;
+    const auto present = found == present_.end() ? std::vector<Present>{} : found->second;
     // Its offset has expired, or went with the topic.
     if (!c.partition.last_written && !present.empty()) committed = present.back().to;
     const std::uint64_t started = records->cuts.empty() ? 0 : first_started(state, c.group.ref);
@@ -152,15 +157,16 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   }
   // Whether committed records stand there that nothing excuses.
   static bool any_missed(const ClusterState& state, const PartitionState& records, const Span& span,
-                         const Spans& present, std::uint64_t started, Scope scope,
+                         const std::vector<Present>& present, std::uint64_t started, Scope scope,
                          Findings& findings) {
     for (Offset at = span.from; at < std::min(span.to, records.ghost_end); at += 1) {
       at = state.transactions().next_visible(records, at);
       if (at >= span.to || entry_at(records.ghost, at) == records.ghost.size()) continue;
       findings.checked(kAtLeastOnce);
       scope.offset = at;
-      const auto around = std::ranges::upper_bound(present, at, {}, &Span::to);
-      const bool was_there = around != present.end() && around->from <= at;
+      const auto around = std::ranges::upper_bound(present, at, {}, &Present::to);
+      const bool was_there =
+          around != present.end() && around->from <= at && !records.compacted.has(at, around->at);
       if (!was_there && findings.excuse(kAtLeastOnce, records.gone(at), scope)) continue;
       if (!findings.excuse(kAtLeastOnce, state.transactions().damage(records, at, started), scope))
         return true;
@@ -179,7 +185,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   }
 
   std::map<Key, Spans> passed_over_;
-  std::map<Key, Spans> present_;  // in the log when the group committed past them; ascending
+  std::map<Key, std::vector<Present>> present_;  // ascending
   std::map<Key, Offset> last_commits_;
   OperatorCommits moved_;
 };

@@ -49,7 +49,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       // Otherwise the coordinator knows what is still on its way to the disk.
       if (!one.replica.settled()) continue;
       findings.checked(kCoordinatorState);
-      if (serves_rot(world, one.replica.ref(), one.node) &&
+      if (serves_rot(state, world, one.replica.ref(), one.node) &&
           findings.excuse(kCoordinatorState, Excuse::kBitRot,
                           {moment.event, one.replica.ref(), {}, name_of(state.node(one.node).id)}))
         continue;

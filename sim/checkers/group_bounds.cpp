@@ -18,7 +18,7 @@ GroupBounds of_member(const world::World& world, const ConsumerConfig& config) {
   const Duration rebalance = milliseconds(config.max_poll_interval_ms);
   const Duration metadata = milliseconds(config.client.metadata_max_age_ms);
   const Duration stable = session + rebalance * 2 + kAnswers;
-  return {stable + metadata, stable + rebalance};
+  return {stable + metadata, stable + rebalance + milliseconds(config.fetch_max_wait_ms)};
 }
 
 }  // namespace

@@ -13,7 +13,6 @@
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/operator_commits.hpp"
 #include "sim/checkers/properties.hpp"
-#include "sim/checkers/stored_batch.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -81,9 +80,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
           leaps_.contains(reads.ref) ? leaps_.at(reads.ref) : std::vector<Leap>();
       for (auto [reset, end] = unvalidated_.equal_range(reads.ref); reset != end; ++reset)
         add_undetected(*partition, reset->second, std::nullopt, leaps);
-      const OffsetRanges kept =
-          reads.unmet.empty() ? OffsetRanges{} : kept_by_compaction(world, *partition);
-      const Case one{state, world, view, reads, *partition, leaps, kept, moment, findings};
+      const Case one{state, world, view, reads, *partition, leaps, moment, findings};
       const std::size_t read = reads.read.size() + reads.unplaced.size();
       const std::size_t due = read + reads.unmet.size();
       for (const Property& property : {kConsistentOffsets, kNoDuplicate, kIntactValues})
@@ -122,14 +119,8 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     const PartitionView& reads;
     const PartitionState& partition;
     const std::vector<Leap>& leaps;
-    const OffsetRanges& kept;  // by compaction
     const Moment& moment;
     Findings& findings;
-
-    [[nodiscard]] bool is_kept(Offset offset) const {
-      const auto at = std::ranges::upper_bound(kept, offset, {}, &OffsetRanges::value_type::second);
-      return at != kept.end() && at->first <= offset;
-    }
   };
 
   // A reset gives a position without a leader epoch. As in Kafka, the consumer cannot detect a
@@ -240,14 +231,13 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       // (KIP-320).
       const bool may_go_back = rewritten && !c.moment.quiescent && !c.moment.healed_since;
       if (there == kNoUid && !may_go_back && check_passed_over(c, record)) continue;
-      if (c.is_kept(record.offset) ||
-          !excused(c, kSeen, c.partition.gone(record.offset), record.offset))
+      if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset))
         unseen.push_back(record.offset);
     }
     check_unseen(c, unseen);
   }
   [[nodiscard]] std::optional<Excuse> why_passed_over(const Case& c, Offset offset) const {
-    if (offset < c.partition.compacted_below && !c.is_kept(offset)) return Excuse::kCompacted;
+    if (c.partition.compacted.has(offset)) return Excuse::kCompacted;
     if (all_leapt(c, offset)) return Excuse::kPositionReset;
     const TransactionLedger& ledger = c.state.transactions();
     if (!ledger.of(c.partition).at(offset) && ledger.of(c.partition).holes.empty())

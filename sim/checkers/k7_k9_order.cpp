@@ -23,35 +23,19 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
  public:
   [[nodiscard]] Property property() const override { return kNoPollSkip; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PositionReset, note::SegmentCompacted, note::Delivered>();
+    return NoteSet::of<note::PositionReset, note::Delivered>();
   }
-  void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
     if (const auto* read = note.get_if<note::Delivered>()) {
       const auto reset = unread_resets_.extract({at.node, read->partition});
       if (reset && reset.mapped() != read->base)
-        first_reads_.push_back({at, read->partition, reset.mapped(), read->base,
-                                state.find(read->partition)->compacted_below});
+        first_reads_.push_back({at, read->partition, reset.mapped(), read->base});
       return;
     }
-    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
-      return compacted_.push_back(compacted->partition);
     const auto& reset = note.get<note::PositionReset>();
     jumps_[{at.node, reset.partition}].push_back(reset.to);
     unread_resets_[{at.node, reset.partition}] = reset.to;
-  }
-  void look(const ClusterState& state, const world::World& world, const ClusterState::At&,
-            Findings&) override {
-    for (const PartitionRef ref : std::exchange(compacted_, {})) {
-      const PartitionState& partition = *state.find(ref);
-      const Offset before = std::exchange(compacted_below_[ref], partition.compacted_below);
-      if (before == partition.compacted_below) continue;
-      for (const Reader& reader : partition.readers) {
-        const workload::Application* application = world.application(reader.node);
-        if (const workload::History* history = application ? application->history() : nullptr)
-          compacted_for_[{reader.node, ref}].try_emplace(history->polls().size(), before);
-      }
-    }
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -78,7 +62,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     const ClusterState& state;
     NodeIndex node;
     PartitionRef ref;
-    std::size_t poll;  // its place in the history
+    Instant time;
     std::uint64_t event;
     Findings& findings;
   };
@@ -86,14 +70,14 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   struct FirstRead {
     EventAt at;
     PartitionRef ref;
-    Offset position, base, compacted_below;
+    Offset position, base;
   };
 
   // The history alone does not show a seek that the consumer has ignored.
   static void check_first_read(const ClusterState& state, const FirstRead& read,
                                Findings& findings) {
-    const Reading reading{state, read.at.node, read.ref, 0, read.at.event, findings};
-    if (nothing_between(reading, read.position, read.base, read.compacted_below)) return;
+    const Reading reading{state, read.at.node, read.ref, read.at.time, read.at.event, findings};
+    if (nothing_between(reading, read.position, read.base)) return;
     tell(read.base < read.position ? kMonotonicPoll : kNoPollSkip, read.at, findings,
          {fmt::format("a consumer of {} did not continue at the position of its last seek or reset",
                       name_of(read.ref)),
@@ -106,11 +90,10 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     findings.checked(kNoPollSkip, history.polls().size());
     findings.checked(kMonotonicPoll, history.polls().size());
     std::vector<Place> places(history.partitions().size());
-    std::size_t number = 0;
     for (const workload::PollOp& poll : history.polls()) {
       Place& place = places[poll.partition];
       const PartitionRef ref = history.partitions()[poll.partition];
-      const Reading reading{state, node, ref, number++, moment.event, findings};
+      const Reading reading{state, node, ref, poll.at, moment.event, findings};
       if (place.begun && !poll.anew && poll.from != place.next &&
           !nothing_between(reading, place.next, poll.from) && !jumped(reading, poll.from, place)) {
         tell_jump(ref, place, poll, moment, node, findings);
@@ -120,23 +103,13 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       place.poll = poll.poll;
     }
   }
-  [[nodiscard]] Offset compacted_then(const Reading& r, const PartitionState& partition) const {
-    const auto steps = compacted_for_.find({r.node, r.ref});
-    if (steps == compacted_for_.end()) return partition.compacted_below;
-    const auto later = steps->second.upper_bound(r.poll);
-    return later == steps->second.end() ? partition.compacted_below : later->second;
-  }
   // Whether nothing between was for this consumer: it is markers and aborted records, or excused.
-  [[nodiscard]] bool nothing_between(const Reading& r, Offset from, Offset to) const {
+  static bool nothing_between(const Reading& r, Offset from, Offset to) {
     const PartitionState* partition = r.state.find(r.ref);
-    return partition != nullptr && nothing_between(r, from, to, compacted_then(r, *partition));
-  }
-  static bool nothing_between(const Reading& r, Offset from, Offset to, Offset compacted_below) {
-    const PartitionState* partition = r.state.find(r.ref);
-    if (to <= from) return false;
+    if (partition == nullptr || to <= from) return false;
     const TransactionLedger& ledger = r.state.transactions();
     if (to <= ledger.next_visible(*partition, from, r.node)) return true;
-    const Offset skipped = ledger.next_visible(*partition, std::max(from, compacted_below), r.node);
+    const Offset skipped = ledger.next_kept(*partition, from, to, r.time, r.node);
     if (to <= skipped)
       return r.findings.excuse(kNoPollSkip, Excuse::kCompacted, {r.event, r.ref, from});
     return ledger.active() &&
@@ -239,10 +212,6 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   std::map<std::pair<NodeIndex, PartitionRef>, Jumps> jumps_;
   std::map<std::pair<NodeIndex, PartitionRef>, Offset> unread_resets_;
   ChunkedVector<FirstRead, 32> first_reads_;
-  std::vector<PartitionRef> compacted_;  // in this event
-  std::map<PartitionRef, Offset> compacted_below_;
-  // How far a partition was compacted while a consumer's history had up to so many polls.
-  std::map<std::pair<NodeIndex, PartitionRef>, std::map<std::size_t, Offset>> compacted_for_;
 };
 
 }  // namespace

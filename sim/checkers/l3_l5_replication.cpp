@@ -32,7 +32,7 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
         const ReplicaState* replica = partition.replica(id);
         if (moment.healed()) findings.checked(kReplicasCatchUp);
         if (replica != nullptr && !partition.in(partition.isr, id) &&
-            kept_out_by_rot(world, partition, *leader, *replica)) {
+            kept_out_by_rot(state, world, partition, *leader, *replica)) {
           findings.excuse(kReplicasCatchUp, Excuse::kBitRot,
                           {moment.event, partition.ref, {}, name_of(id)});
           continue;

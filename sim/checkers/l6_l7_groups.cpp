@@ -190,7 +190,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       std::optional<Excuse> excuse = why_offsets_hang(c);
       const ReplicaState* leader = records->leader ? records->replica(*records->leader) : nullptr;
       if (next >= Offset(0) && leader != nullptr &&
-          serves_rot(c.world, partition.ref, leader->node))
+          serves_rot(c.state, c.world, partition.ref, leader->node, next))
         excuse = Excuse::kBitRot;
       if (records->misled()) excuse = Excuse::kCorruptHeader;
       if (explained_unavailability(c.state, c.world, *records)) excuse = Excuse::kNoLeader;

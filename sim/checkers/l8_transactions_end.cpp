@@ -74,7 +74,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
       if (leader_of(scene.world, one) == nullptr) return Excuse::kNoLeader;
       const ReplicaState& leader = *one.replica(*one.leader);
       const auto is_stopped = [&](const ReplicaState& follower) {
-        return kept_out_by_rot(scene.world, one, leader, follower);
+        return kept_out_by_rot(scene.state, scene.world, one, leader, follower);
       };
       if (std::popcount(one.isr.value()) < one.effective_min_isr() &&
           std::ranges::any_of(one.states, is_stopped))

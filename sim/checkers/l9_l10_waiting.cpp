@@ -142,7 +142,7 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
     const ReplicaState* leader = partition.replica(*placed->leader);
     for (const ReplicaState& replica : partition.states) {
       if (leader != nullptr && !partition.in(partition.isr, replica.id) &&
-          kept_out_by_rot(world, partition, *leader, replica) &&
+          kept_out_by_rot(state, world, partition, *leader, replica) &&
           findings.excuse(kAdminWorkEnds, Excuse::kBitRot,
                           {moment.event, partition.ref, {}, name_of(replica.id)}))
         return;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/log/paths.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -69,19 +70,27 @@ LivenessBounds LivenessBounds::of(const BrokerConfig& config) {
 
 LivenessBounds LivenessBounds::of(const world::World& world) {
   const BrokerConfig defaults;
-  const BrokerConfig* config = nullptr;
-  for (std::uint32_t i = 0; i < world.size(); ++i) {
+  std::vector<const BrokerConfig*> configs;
+  const zookeeper::Setup* ensemble = nullptr;
+  for (std::uint32_t i = 0; i < world.size() && ensemble == nullptr; ++i) {
     const server::ServerNode* server = server_at(world, NodeIndex(i));
-    if (config == nullptr && server != nullptr && server->setup() != nullptr) {
-      config = &server->setup()->config.broker;
-    }
+    if (server != nullptr && server->setup() != nullptr)
+      configs.push_back(&server->setup()->config.broker);
     // The ensemble comes after the brokers.
-    if (const auto* setup =
-            dynamic_cast<const zookeeper::Setup*>(world.setup(NodeIndex(i)).get())) {
-      return bounds_with_zookeeper(config == nullptr ? defaults : *config, *setup);
-    }
+    ensemble = dynamic_cast<const zookeeper::Setup*>(world.setup(NodeIndex(i)).get());
   }
-  return of(config == nullptr ? defaults : *config);
+  if (configs.empty()) configs.push_back(&defaults);
+  using B = LivenessBounds;
+  B out;
+  out.spare = Duration{INT64_MAX};
+  for (const BrokerConfig* config : configs) {
+    const B own = ensemble == nullptr ? of(*config) : bounds_with_zookeeper(*config, *ensemble);
+    for (const auto bound : {&B::quorum, &B::leadership, &B::replication, &B::alter_partition,
+                             &B::start, &B::session, &B::shutdown, &B::transaction})
+      out.*bound = std::max(out.*bound, own.*bound);
+    out.spare = std::min(out.spare, own.spare);
+  }
+  return out;
 }
 
 metadata::ImageRef controllers_image(const ClusterState& state, const world::World& world) {
@@ -118,25 +127,35 @@ bool isr_change_in_flight(const world::World& world, PartitionRef ref, NodeIndex
   return leader != nullptr && leader->isr().in_flight();
 }
 
-bool serves_rot(const world::World& world, PartitionRef ref, NodeIndex node) {
+bool serves_rot(const ClusterState& state, const world::World& world, PartitionRef ref,
+                NodeIndex node, Offset from) {
   const replica::Partition* found = partition_at(world, ref, node);
   if (found == nullptr) return false;
   const std::string folder = fmt::format("/{}-{}/", found->topic().name, ref.partition.value());
   const world::FileSystem& files = world.files(node);
-  const auto& rotten = world.rotten(node);
-  return std::any_of(rotten.begin(), rotten.end(), [&](const world::Disk::Rot& rot) {
-    if (rot.path.find(folder) == std::string::npos || rot.path.ends_with(".snapshot")) return false;
+  const log::Segments& segments = found->log().segments();
+  return std::ranges::any_of(world.rotten(node), [&](const world::Disk::Rot& rot) {
+    const std::size_t at = rot.path.find(folder);
+    if (at == std::string::npos || rot.path.ends_with(".snapshot")) return false;
     const auto file = files.find(rot.path);
-    return file != world::FileSystem::kNone && rot.position < files.file(file).size();
+    if (file == world::FileSystem::kNone || rot.position >= files.file(file).size()) return false;
+    const auto name = log::parse_offset_name(std::string_view(rot.path).substr(at + folder.size()));
+    if (!name || name->suffix != log::kLogSuffix)
+      return state.node(node).started >= state.node(node).rotten_since;
+    if (segments.empty() || from <= name->base) return true;
+    // A read starts at an index entry, and passes the headers of the batches before its own.
+    const log::Segment& first = segments[segments.find(from)];
+    return first.base == name->base && rot.position >= first.position_before(from);
   });
 }
 
-bool kept_out_by_rot(const world::World& world, const PartitionState& partition,
-                     const ReplicaState& leader, const ReplicaState& follower) {
+bool kept_out_by_rot(const ClusterState& state, const world::World& world,
+                     const PartitionState& partition, const ReplicaState& leader,
+                     const ReplicaState& follower) {
   const bool invented = partition.misled() && !follower.entries.empty() &&
                         follower.entries.back().leader_epoch > partition.leader_epoch;
-  return invented ||
-         (follower.log_end < leader.log_end && serves_rot(world, partition.ref, leader.node));
+  return invented || (follower.log_end < leader.log_end &&
+                      serves_rot(state, world, partition.ref, leader.node, follower.log_end));
 }
 
 Instant last_throttled_copy(const ClusterState& state, const world::World& world,

@@ -47,7 +47,7 @@ struct LivenessBounds {
   Duration transaction;
 
   [[nodiscard]] static LivenessBounds of(const BrokerConfig& config);
-  // By the first server that runs; by Kafka's defaults when none does.
+  // The most generous ones of all servers that run; by Kafka's defaults when none does.
   [[nodiscard]] static LivenessBounds of(const world::World& world);
 };
 
@@ -70,16 +70,19 @@ struct LivenessBounds {
 [[nodiscard]] bool isr_change_in_flight(const world::World& world, PartitionRef ref,
                                         NodeIndex node);
 
-// Whether bits that flipped are still in what the partition's leader at `node` stored. It serves
-// that without looking at it, as Kafka's does; followers and consumers refuse a batch whose CRC is
-// wrong and ask again, for ever: until an operator moves the leadership.
-[[nodiscard]] bool serves_rot(const world::World& world, PartitionRef ref, NodeIndex node);
+// Whether a read of the replica at `node`, from that offset on, can meet a flipped bit. A leader
+// serves its batches without looking at them, as Kafka's does; followers and consumers refuse one
+// whose CRC is wrong and ask again, until an operator moves the leadership. The files beside the
+// segments are read only at a start.
+[[nodiscard]] bool serves_rot(const ClusterState& state, const world::World& world,
+                              PartitionRef ref, NodeIndex node, Offset from = Offset(0));
 
 // Whether rot keeps a running follower out of the ISR until an operator steps in: it does not get
 // past a rotten batch of its leader; or its own last batch has a leader epoch that no leader ever
 // had (no checksum covers that field), and each of its fetches is answered OFFSET_OUT_OF_RANGE.
-[[nodiscard]] bool kept_out_by_rot(const world::World& world, const PartitionState& partition,
-                                   const ReplicaState& leader, const ReplicaState& follower);
+[[nodiscard]] bool kept_out_by_rot(const ClusterState& state, const world::World& world,
+                                   const PartitionState& partition, const ReplicaState& leader,
+                                   const ReplicaState& follower);
 
 // Throttled followers share one rate, so each may wait long for its turn. If the replica is one of
 // them and lacks committed records, this is when any of them last got records; otherwise 0.

@@ -222,9 +222,9 @@ void PartitionState::bring_back(ReplicaState& replica, Offset start) const {
 }
 
 bool PartitionState::reads_as(const LogEntry& found, const LogEntry& written) const {
-  const bool compacted = found.next <= compacted_below && found.next == written.next;
+  const bool cleaned = found.next <= compacted_below && found.next == written.next;
   return found.leader_epoch == written.leader_epoch &&
-         (compacted || found.content == written.content);
+         (cleaned || found.content == written.content);
 }
 
 bool PartitionState::rewritten(Offset offset) const {
@@ -251,19 +251,15 @@ bool PartitionState::has_diverged(NodeIndex consumer) const {
 
 std::optional<Excuse> PartitionState::gone(Offset offset) const {
   if (offset < ghost_start) return Excuse::kRemoved;
-  if (offset < compacted_below) return Excuse::kCompacted;
+  if (compacted.has(offset)) return Excuse::kCompacted;
   if (deleted) return Excuse::kDeletedTopic;
   return std::nullopt;
 }
 
-Offset PartitionState::whole_from(std::uint64_t event) const {
-  Offset from(0);
-  for (const auto* steps : {&removals, &compactions}) {
-    const auto last = std::find_if(steps->rbegin(), steps->rend(),
-                                   [event](const auto& step) { return step.second <= event; });
-    if (last != steps->rend()) from = std::max(from, last->first);
-  }
-  return from;
+Offset PartitionState::retained_from(std::uint64_t event) const {
+  const auto last = std::find_if(removals.rbegin(), removals.rend(),
+                                 [event](const auto& step) { return step.second <= event; });
+  return last == removals.rend() ? Offset(0) : last->first;
 }
 
 void PartitionState::steps_down(const ReplicaState& replica, std::uint64_t event) {

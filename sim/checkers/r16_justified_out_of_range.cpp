@@ -68,7 +68,8 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     // deposed leader had removed the next one.
     const bool lost =
         partition->rewritten(Offset(reset.from.value() - 1)) ||
-        (partition->rewritten(reset.from) && partition->whole_from(at.event) > reset.from);
+        (partition->rewritten(reset.from) &&
+         std::max(partition->retained_from(at.event), partition->compacted_below) > reset.from);
     if (lost && findings.excuse(property(), Excuse::kLostRecords, scope)) return;
     report(findings, at,
            {fmt::format("a consumer of {} was reset although its position was within the log",

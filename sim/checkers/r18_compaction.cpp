@@ -345,7 +345,7 @@ class Compaction final : public CheckerOf<Compaction> {
     const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
     // No CRC covers a batch's offset and length.
-    if (!sound || serves_rot(world, one.partition, at.node)) {
+    if (!sound || serves_rot(state, world, one.partition, at.node)) {
       findings.excuse(kCompaction, Excuse::kBitRot,
                       {at.event, one.partition, one.base, name_of(state.node(at.node).id)});
       return;

@@ -3,13 +3,11 @@
 #include <algorithm>
 
 #include "engine/log/paths.hpp"
-#include "engine/protocol/records.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
-#include "sim/workload/record_value.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -35,28 +33,6 @@ std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const 
     at += static_cast<std::int64_t>(head->batch_bytes);
   }
   return std::nullopt;
-}
-
-// A replica that copies a part of the log again may get back records that its cleaner had removed.
-Offset never_copied_again(const PartitionState& partition) {
-  using enum LossEvent::Kind;
-  Offset below = partition.compacted_below;
-  for (const LossEvent& loss : partition.losses) {
-    if (loss.cause.event < partition.compactions.begin()->second) continue;
-    if (loss.kind == kWipe || loss.kind == kRecoveryCut) return Offset(0);
-    if (loss.kind == kPowerLoss || loss.kind == kTruncation) below = std::min(below, loss.from);
-  }
-  return below;
-}
-
-OffsetRanges in_both(const OffsetRanges& one, const OffsetRanges& other) {
-  OffsetRanges out;
-  for (auto a = one.begin(), b = other.begin(); a != one.end() && b != other.end();) {
-    const Offset from = std::max(a->first, b->first), next = std::min(a->second, b->second);
-    if (from < next) out.emplace_back(from, next);
-    ++(a->second < b->second ? a : b);
-  }
-  return out;
 }
 
 }  // namespace
@@ -93,61 +69,6 @@ std::optional<protocol::Batch> stored_batch(const world::World& world,
        batch->content() != entry.content))
     batch.reset();
   return batch;
-}
-
-bool compaction_removed(const world::World& world, const PartitionState& partition, Offset offset,
-                        std::optional<workload::Uid> uid) {
-  if (offset >= partition.compacted_below) return false;
-  const std::size_t at = entry_at(partition.ghost, offset);
-  if (at == partition.ghost.size()) return true;
-  const LogEntry entry = partition.ghost[at];
-  bool kept = false;
-  for (const ReplicaState& replica : partition.states) {
-    const log::Log* log = log_of(world, replica.node, partition.ref);
-    if (log == nullptr || !log->ready() || entry.base < log->log_start() ||
-        entry.next > log->log_end())
-      continue;
-    const auto batch = batch_from(world.files(replica.node), *log, entry.base);
-    if (!batch) return true;
-    protocol::RecordReader reader(*batch);
-    kept = false;
-    for (protocol::RecordView record; !kept && reader.next(record);)
-      kept = uid ? workload::uid_of(record) == uid : record.offset == offset;
-    if (!kept) return true;
-  }
-  return !kept;
-}
-
-OffsetRanges kept_by_compaction(const world::World& world, const PartitionState& partition) {
-  if (partition.compactions.empty() || partition.deleted || !partition.cuts.empty() ||
-      partition.misread || partition.assignments.size() > 1)
-    return {};
-  const Offset below = never_copied_again(partition);
-  std::optional<OffsetRanges> common;
-  for (const ReplicaState& replica : partition.states) {
-    const log::Log* log = log_of(world, replica.node, partition.ref);
-    OffsetRanges own;
-    const auto add = [&](Offset from, Offset next) {
-      from = std::max(from, partition.ghost_start), next = std::min(next, below);
-      if (from >= next) return;
-      if (own.empty() || own.back().second != from) own.emplace_back(from, next);
-      own.back().second = next;
-    };
-    const auto take = [&](const protocol::Batch& batch) {
-      if (batch.record_count == batch.next_offset() - batch.base_offset) {
-        add(batch.base_offset, batch.next_offset());
-      } else if (batch.readable()) {
-        protocol::RecordReader reader(batch);
-        for (protocol::RecordView one; reader.next(one);) add(one.offset, one.offset + 1);
-      }
-      return true;
-    };
-    if (log == nullptr || !log->ready() ||
-        !read_log(world.files(replica.node), *log, log->log_start(), below, take))
-      return {};
-    common = common ? in_both(*common, own) : std::move(own);
-  }
-  return std::move(common).value_or(OffsetRanges{});
 }
 
 Offset highest_start(const ClusterState& state, NodeIndex node, const log::Log& log) {

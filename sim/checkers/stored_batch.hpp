@@ -5,11 +5,9 @@
 #include <functional>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "engine/protocol/batch.hpp"
 #include "sim/checkers/cluster_state.hpp"
-#include "sim/workload/history.hpp"
 #include "sim/world/file.hpp"
 #include "sim/world/file_system.hpp"
 
@@ -31,18 +29,6 @@ namespace logarium::checkers {
                                                           const PartitionState& partition,
                                                           const ReplicaState& replica,
                                                           const LogEntry& entry);
-
-// Whether compaction has removed this record of the committed batch at `offset` from a replica.
-// Without a uid it is the record at `offset`. Also true in a compacted part of the log that no
-// replica can show.
-[[nodiscard]] bool compaction_removed(const world::World& world, const PartitionState& partition,
-                                      Offset offset, std::optional<workload::Uid> uid = {});
-
-// The records below `compacted_below` that no replica's cleaner can have removed, as ascending
-// ranges [from, next). Empty when the replicas cannot show that.
-using OffsetRanges = std::vector<std::pair<Offset, Offset>>;
-[[nodiscard]] OffsetRanges kept_by_compaction(const world::World& world,
-                                              const PartitionState& partition);
 
 // The highest start that the server's log has had. As in Kafka, a crash may bring back records
 // below it, whose leader epochs are forgotten.

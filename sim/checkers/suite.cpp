@@ -322,6 +322,8 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
     if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
     if (const auto* loaded = note.get_if<note::GroupCoordinatorLoaded>())
       state_.follow_load(world, event.node, loaded->partition);
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
+      state_.follow_compaction(world, at, *compacted);
     state_.follow_transactions(world, at, note);
     state_.follow_producers(world, at, note);
     if (RemovedState::kInterests.has(note.index()))

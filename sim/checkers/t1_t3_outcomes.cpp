@@ -56,9 +56,17 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
   static std::optional<Excuse> wrong_balances(const Case& c,
                                               const workload::TransactionHistory& owner,
                                               std::uint64_t event) {
+    std::uint64_t since = event;
+    for (NodeIndex node(0); node.value() < c.world.size(); node = node.next()) {
+      const workload::Application* application = c.world.application(node);
+      const auto* own = application == nullptr ? nullptr : application->transaction_history();
+      if (own != nullptr && own->transactional_id() == owner.transactional_id())
+        since = std::min(since, c.state.node(node).first_started);
+    }
     for (const PartitionState& partition : c.state.partitions()) {
       if (partition.promise.name != owner.accounts()->topic) continue;
-      if (const auto excuse = c.state.transactions().damage_by(partition, event)) return excuse;
+      if (const auto excuse = c.state.transactions().damage_by(partition, event, since))
+        return excuse;
     }
     return forgotten(c.state, owner.transactional_id(), event);
   }

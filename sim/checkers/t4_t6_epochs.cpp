@@ -46,9 +46,9 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
-    if (!state.transactions().active()) return;
     const Case c{state, world, findings};
     const Holders holders = check_holders(c);
+    if (!state.transactions().active()) return;
     check_stored(c);
     for (const PartitionState& partition : state.partitions()) {
       check_batches(c, partition, state.transactions().of(partition), holders);

@@ -173,12 +173,14 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       if (piece == nullptr) continue;
       const EventAt& ended = piece->ended;
       // What retention or compaction had taken, nobody had to process.
-      Offset kept_from = std::max(partition.ghost_start, partition.compacted_below);
-      if (missed < from) kept_from = std::min(kept_from, partition.whole_from(ended.event));
-      if (missed < std::min(from, kept_from)) {
-        c.findings.excuse(kExactlyOnce, partition.gone(missed),
-                          {ended.event, partition.ref, missed});
-        missed = ledger.next_visible(partition, kept_from);
+      if (missed < from) {
+        const Offset start = std::min(partition.ghost_start, partition.retained_from(ended.event));
+        const Offset kept = ledger.next_kept(partition, std::max(missed, start), from, ended.time);
+        if (missed < kept) {
+          c.findings.excuse(kExactlyOnce, partition.gone(missed),
+                            {ended.event, partition.ref, missed});
+        }
+        missed = kept;
       }
       const bool twice = from < committed;
       if ((twice || missed < from) &&

@@ -285,6 +285,7 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
                    step.server.setup()->config.broker.transactional_id_expiration_ms) {
       unmet = "an id that was idle for transactional.id.expiration.ms";
     }
+    if (!from.open()) expired_by_fault_.erase(changed.transaction);
     if (changed.cause == note::TransactionCause::kTimedOut &&
         !expired_by_fault_.contains(changed.transaction) &&
         id->written_ms - from.started_ms.value_or(0) < from.timeout_ms)

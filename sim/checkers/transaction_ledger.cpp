@@ -217,14 +217,15 @@ std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition,
 }
 
 std::optional<Excuse> TransactionLedger::damage_by(const PartitionState& partition,
-                                                   std::uint64_t event) const {
+                                                   std::uint64_t event, std::uint64_t since) const {
   if (partition.misled()) return Excuse::kCorruptHeader;
   for (const GhostCut& cut : partition.cuts) {
-    if (!cut.took_nothing() && (cut.oldest_write == 0 ? cut.event : cut.oldest_write) <= event)
+    if (!cut.took_nothing() && (cut.oldest_write == 0 ? cut.event : cut.oldest_write) <= event &&
+        partition.was_visible(cut, since))
       return Excuse::kLostRecords;
   }
   for (const PartitionLedger::Hole& hole : of(partition).holes) {
-    if (hole.event <= event) return hole.excuse;
+    if (since <= hole.event && hole.event <= event) return hole.excuse;
   }
   return std::nullopt;
 }
@@ -257,6 +258,14 @@ Offset TransactionLedger::next_visible(const PartitionState& partition, Offset f
     if (!aborted && !found->is_control()) break;
     from = found->next;
   }
+  return from;
+}
+
+Offset TransactionLedger::next_kept(const PartitionState& partition, Offset from, Offset to,
+                                    Instant by, std::optional<NodeIndex> reader) const {
+  from = next_visible(partition, from, reader);
+  while (from < to && partition.compacted.has(from, by))
+    from = next_visible(partition, partition.compacted.next_kept(from, to, by), reader);
   return from;
 }
 

@@ -118,9 +118,10 @@ class TransactionLedger {
   [[nodiscard]] std::optional<Excuse> damage(
       const PartitionState& partition, Offset offset,
       std::optional<std::uint64_t> reader_started = {}) const;
-  // The same of any offset, when the damage reaches back to `event`.
+  // The same of any offset, when the damage reaches back to `event`, and a client that first
+  // started at `since` can have met it.
   [[nodiscard]] std::optional<Excuse> damage_by(const PartitionState& partition,
-                                                std::uint64_t event) const;
+                                                std::uint64_t event, std::uint64_t since = 0) const;
   [[nodiscard]] const PartitionLedger& of(const PartitionState& partition) const;
   [[nodiscard]] bool any_open() const;
   [[nodiscard]] bool reads_committed(world::NodeIndex reader) const {
@@ -136,6 +137,10 @@ class TransactionLedger {
   // with read_committed, aborted records. Without a reader: with read_committed.
   [[nodiscard]] Offset next_visible(const PartitionState& partition, Offset from,
                                     std::optional<world::NodeIndex> reader = {}) const;
+  // The same below `to`, also past what compaction had removed by that time. At least `to` without
+  // one.
+  [[nodiscard]] Offset next_kept(const PartitionState& partition, Offset from, Offset to,
+                                 Instant by, std::optional<world::NodeIndex> reader = {}) const;
 
  private:
   void take(const ClusterState& state, const world::World& world, const EventAt& at,

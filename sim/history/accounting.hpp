@@ -42,7 +42,7 @@ struct Log {
   std::vector<Stored> dropped;  // no longer part of the log since a leader change
   // For each part of a batch that its producer split, that batch; both by identity.
   std::map<std::uint64_t, std::uint64_t> wholes = {};
-  std::vector<Range> kept = {};  // ascending; below `compacted_below`, and in every replica
+  std::vector<Range> kept = {};  // ascending; below `compacted_below`, and removed by no cleaner
 };
 // Empty for a partition that is to be left out.
 using ReadBack = std::function<std::optional<Log>(PartitionRef)>;

@@ -89,6 +89,8 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
   if (partition == nullptr) return log;
   log.start = partition->ghost_start;
   log.compacted_below = partition->compacted_below;
+  for (const auto& [from, next] : partition->compacted.kept_below(log.compacted_below))
+    log.kept.push_back({{}, from, next});
   std::set<history::WriterId> keyless;
   if (log.compacted_below > Offset(0)) keyless = feed.keyless_writers();
   const auto add = [&](const checkers::LogEntry& entry, Kind kind,

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "sim/checkers/stored_batch.hpp"
 #include "sim/observers/read_back.hpp"
+#include "sim/outcome/values_read.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_history.hpp"
@@ -188,6 +188,25 @@ class CopiedInputs {
     }
   }
 
+  // Whether compaction has removed the poll's record `i` by now. In a batch with gaps only its
+  // acknowledgement tells its offset.
+  bool is_compacted(const checkers::PartitionState& partition, const workload::PollOp& poll,
+                    std::uint32_t i, workload::Uid uid) {
+    if (poll.next - poll.from == poll.records) return partition.compacted.has(poll.from + i);
+    const auto [offsets, fresh] = acked_offsets_.try_emplace(partition.ref);
+    for (NodeIndex node(0); fresh && node.value() < run_.world().size(); node = node.next()) {
+      const workload::History* own = history_of(run_, node);
+      if (own == nullptr) continue;
+      for (const workload::SendOp& send : own->sends()) {
+        if (send.offset && own->partitions()[send.partition] == partition.ref)
+          offsets->second.emplace(send.uid, *send.offset);
+      }
+    }
+    const auto acked = offsets->second.find(uid);
+    return acked == offsets->second.end() || acked->second < poll.from ||
+           acked->second >= poll.next || partition.compacted.has(acked->second);
+  }
+
   void add_given(NodeIndex node) {
     const workload::Application& copier = *run_.world().application(node);
     const workload::History& own = *copier.history();
@@ -222,7 +241,7 @@ class CopiedInputs {
         const bool came_back = retries || reading.found_gone(poll.from + i, end);
         input.superseded = came_back && !destroyed && input.outputs == 0 && !input.copied &&
                            !partition.deleted && poll.from >= partition.ghost_start &&
-                           checkers::compaction_removed(run_.world(), partition, poll.from, uid);
+                           is_compacted(partition, poll, i, uid);
       }
       Offset& reached = reached_[ref];
       reached = std::max(reached, poll.next);
@@ -244,8 +263,7 @@ class CopiedInputs {
     const bool was_there = before_start
                                ? offset >= reading.compacted_at_first
                                : whole != reading.passed_whole.end() && whole->from <= offset;
-    if (was_there || compacted_without_key(partition, offset) ||
-        !checkers::compaction_removed(run_.world(), partition, offset))
+    if (was_there || compacted_without_key(partition, offset) || !partition.compacted.has(offset))
       return passed ? Fate::kLost : Fate::kPending;
     return removed || before_start ? unless_fetched(reading, offset) : Fate::kNotCounted;
   }
@@ -258,12 +276,11 @@ class CopiedInputs {
                          std::ranges::none_of(reading.jumps, leaps);
     return fetched ? Fate::kNotCounted : Fate::kPossiblyLost;
   }
-  // The log had removed it, and then lost its place. Nothing tells whether it was aborted or
-  // compacted.
+  // The log had removed it, and then lost its place. Nothing tells whether it was aborted.
   [[nodiscard]] Fate fate_of_dropped(const checkers::PartitionState& partition,
                                      const history::Reading& reading, Offset offset) const {
-    const bool plain = offset >= partition.compacted_below &&
-                       state_.transactions().of(partition).bytes.size() == 0;
+    const bool plain =
+        !partition.compacted.has(offset) && state_.transactions().of(partition).bytes.size() == 0;
     return plain ? Fate::kLost : unless_fetched(reading, offset);
   }
 
@@ -314,6 +331,7 @@ class CopiedInputs {
   const checkers::GroupState* group_;
   std::map<workload::Uid, Input> inputs_;
   std::map<PartitionRef, Offset> reached_;
+  std::map<PartitionRef, std::unordered_map<workload::Uid, Offset>> acked_offsets_;
   std::map<PartitionRef, history::Log> logs_;  // until their inputs are counted
   bool outputs_removed_ = false;               // before an auditor read them
 };

@@ -37,10 +37,10 @@ struct KeyCounts {
   std::string compacted;  // one from which compaction may have removed records
 };
 
-// Compaction has reached the record, and some reader has not got it.
+// Compaction has removed the record, and some reader has not got it.
 bool may_be_compacted(const Run& run, const checkers::PartitionState& partition,
                       const history::Range& record) {
-  return record.from < partition.compacted_below &&
+  return partition.compacted.has(record.from) &&
          std::ranges::any_of(run.history().partitions().at(partition.ref).readings,
                              [&record](const auto& one) {
                                return one.second.deliveries.at(record).first !=

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "sim/checkers/properties.hpp"
-#include "sim/checkers/stored_batch.hpp"
 #include "sim/impact/evidence.hpp"
 #include "sim/outcome/outcome.hpp"
 #include "sim/run/run.hpp"
@@ -96,9 +95,10 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
     // The loss of committed records is judged when the next leader takes over without them.
     const checkers::PartitionState* state = run.suite().state().find(anomaly.partition);
     const bool later = state != nullptr && !state->leader && anomaly.offset < state->ghost_end;
-    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted || unavailable ||
-        later)
-      return;
+    const bool explained = std::ranges::any_of(outcome.explained, [&anomaly](const auto& one) {
+      return one.partition == anomaly.partition || one.partition == kMetadataPartition;
+    });
+    if (outcome.violation_count > 0 || explained || deleted || unavailable || later) return;
     return add_violation(
         outcome, run,
         {checkers::kLostWrite,
@@ -235,14 +235,9 @@ std::string_view to_string(history::Skip reason) {
 void account_for_records(Outcome& outcome, const Run& run, const Evidence& evidence) {
   const history::History& history = run.history();
   history::Accounts accounts = history::account(history, [&](PartitionRef ref) {
-    std::optional<history::Log> log;
-    if (!evidence.covers(history.partitions().at(ref).topic)) return log;
-    log = read_back(run.suite().state(), run.clients(), ref, evidence.split);
-    const checkers::PartitionState* partition = run.suite().state().find(ref);
-    if (partition == nullptr || history.partitions().at(ref).readings.empty()) return log;
-    for (const auto& [from, next] : checkers::kept_by_compaction(run.world(), *partition))
-      log->kept.push_back({{}, from, next});
-    return log;
+    return evidence.covers(history.partitions().at(ref).topic)
+               ? std::optional(read_back(run.suite().state(), run.clients(), ref, evidence.split))
+               : std::nullopt;
   });
   for (std::size_t i = 0; i < accounts.writers.size(); ++i) {
     const history::Writer& writer = history.writers()[i];

@@ -67,7 +67,7 @@ void add_unread(const Run& run, NodeIndex client, const workload::SendOp& send,
     ++out.uncommitted;
   } else if (!send.offset) {
     ++out.forgotten;
-  } else if (*send.offset < std::max(partition.ghost_start, partition.compacted_below)) {
+  } else if (*send.offset < partition.ghost_start || partition.compacted.has(*send.offset)) {
     ++out.removed;
   }
 }

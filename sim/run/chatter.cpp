@@ -6,6 +6,7 @@
 
 #include "engine/client/client_node.hpp"
 #include "engine/server/server_node.hpp"
+#include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/run/groups.hpp"
 
@@ -38,17 +39,19 @@ std::int64_t shortest_wait(const world::World& world) {
 // More than an idle cluster has to say one way between two nodes: some lanes (fetchers, the quorum,
 // heartbeats) with a request and an answer to each wait, and single questions besides.
 std::uint64_t most_per_second(const world::World& world) {
-  constexpr std::int64_t kPerWait = 10;
-  constexpr std::int64_t kBesides = 50;
-  return static_cast<std::uint64_t>(kBesides + kPerWait * 1000 / shortest_wait(world));
+  constexpr std::int64_t kOtherLanes = 4, kBesides = 50;
+  std::int64_t fetchers = 1;
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    if (const BrokerConfig* config = checkers::broker_config_at(world, world::NodeIndex(i)))
+      fetchers = std::max(fetchers, config->num_replica_fetchers);
+  }
+  return static_cast<std::uint64_t>(kBesides +
+                                    2 * (kOtherLanes + fetchers) * 1000 / shortest_wait(world));
 }
 
-// Who reads rotten bytes, or has a position that no leader ever had, asks on and on, as with Kafka.
-bool any_rot(const world::World& world) {
-  for (std::uint32_t i = 0; i < world.size(); ++i) {
-    if (!world.rotten(world::NodeIndex(i)).empty()) return true;
-  }
-  return false;
+// Who reads rotten bytes asks on and on, as with Kafka.
+bool has_rot(const world::World& world, const world::Traffic& link) {
+  return !world.rotten(link.from).empty() || !world.rotten(link.to).empty();
 }
 
 }  // namespace
@@ -60,11 +63,11 @@ void Chatter::look(const world::World& world, bool idle) {
   text_.clear();
   if (judged) {
     const auto ms = static_cast<std::uint64_t>((world.now() - since_).whole_ms());
-    std::uint64_t most = any_rot(world) ? ~std::uint64_t{0} : most_per_second(world);
+    std::uint64_t most = most_per_second(world);
     for (std::size_t i = 0; i < now.size(); ++i) {
       const std::uint64_t earlier = i < before_.size() ? before_[i].messages : 0;
       const std::uint64_t rate = (now[i].messages - earlier) * 1000 / ms;
-      if (rate <= most) continue;
+      if (rate <= most || has_rot(world, now[i])) continue;
       most = rate;
       text_ = fmt::format("{} sends {} {} messages per second", world.name(now[i].from),
                           world.name(now[i].to), rate);

@@ -130,7 +130,7 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
   }
   if (lost.empty() && read >= partition.ghost_end) return {};
   return fmt::format("{} has not read {} to its end{}{}", world.name(owner->second),
-                     to_string(name), rot_text(world, partition), lost);
+                     to_string(name), rot_text(state, world, partition, read), lost);
 }
 
 // A member that the group went on without keeps its partitions until it hears of that.
@@ -282,10 +282,12 @@ std::vector<std::string> members_that_stopped(const world::World& world,
   return out;
 }
 
-std::string_view rot_text(const world::World& world, const checkers::PartitionState& partition) {
+std::string_view rot_text(const checkers::ClusterState& state, const world::World& world,
+                          const checkers::PartitionState& partition, Offset from) {
   const checkers::ReplicaState* leader =
       partition.leader ? partition.replica(*partition.leader) : nullptr;
-  const bool rotten = leader != nullptr && checkers::serves_rot(world, partition.ref, leader->node);
+  const bool rotten =
+      leader != nullptr && checkers::serves_rot(state, world, partition.ref, leader->node, from);
   return rotten ? ", and bits flipped in it on the leader's disk" : "";
 }
 

@@ -53,7 +53,8 @@ struct AutoCommits {
                                                 PartitionRef partition);
 
 // To add where a consumer has not read the partition; empty unless its leader serves bit rot.
-[[nodiscard]] std::string_view rot_text(const world::World& world,
-                                        const checkers::PartitionState& partition);
+[[nodiscard]] std::string_view rot_text(const checkers::ClusterState& state,
+                                        const world::World& world,
+                                        const checkers::PartitionState& partition, Offset from);
 
 }  // namespace logarium::run

@@ -47,7 +47,8 @@ Duration patience_of(const world::World& world, const scenario::Model& model) {
   // A timeout may be configured to be endless.
   constexpr std::int64_t kDayMs = 86'400'000;
   const checkers::LivenessBounds bounds = checkers::LivenessBounds::of(world);
-  return milliseconds(std::min(longest_ms, kDayMs)) + bounds.transaction + bounds.replication;
+  return milliseconds(std::min(longest_ms, kDayMs)) + bounds.transaction + bounds.replication +
+         model.cluster.start_time.duration();
 }
 
 std::uint64_t events_allowed(std::uint64_t events) {

@@ -57,6 +57,11 @@ std::string servers_missing(const world::World& world, const scenario::Driver& d
       return fmt::format("{} is not running{}{}{}", world.name(server), why.empty() ? "" : ": ",
                          why, disk_text(world, driver, server));
     }
+    if (world.starting(server)) return world.name(server) + " is still starting";
+    const note::BrokerState now = state.node(server).broker_state;
+    if (now == note::BrokerState::kPendingControlledShutdown ||
+        now == note::BrokerState::kShuttingDown)
+      return world.name(server) + " is still shutting down";
   }
   for (const world::NodeIndex broker : driver.roster().brokers) {
     if (state.node(broker).fenced) return world.name(broker) + " is fenced";
@@ -131,8 +136,9 @@ std::string_view throttle_text(const world::World& world, const PartitionState& 
 }
 
 enum class Replicas : std::uint8_t { kInSync, kAll };
-std::string partition_missing(const world::World& world, const PartitionState& partition,
-                              Replicas wanted, bool is_written, RestWatch::Throttled& throttled) {
+std::string partition_missing(const ClusterState& state, const world::World& world,
+                              const PartitionState& partition, Replicas wanted, bool is_written,
+                              RestWatch::Throttled& throttled) {
   if (!partition.leader || partition.leader->value() < 0) return "it has no leader";
   const ReplicaState* leader = partition.replica(*partition.leader);
   if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not active";
@@ -140,8 +146,8 @@ std::string partition_missing(const world::World& world, const PartitionState& p
   for (const NodeId id : partition.replicas) {
     const ReplicaState* replica = partition.replica(id);
     if (!partition.in(partition.isr, id)) {
-      const bool stuck =
-          replica != nullptr && checkers::kept_out_by_rot(world, partition, *leader, *replica);
+      const bool stuck = replica != nullptr &&
+                         checkers::kept_out_by_rot(state, world, partition, *leader, *replica);
       if (wanted == Replicas::kAll && !stuck)
         return fmt::format("the replica on {} is not in the ISR{}", checkers::name_of(id),
                            throttle_text(world, partition, throttled));
@@ -224,7 +230,7 @@ std::string partitions_missing(const world::World& world, const scenario::Driver
         groups_work && (metadata::is_internal(topic) ||
                         std::ranges::any_of(driver.plan().model.clients, copies_to));
     const std::string missing = partition_missing(
-        world, partition, all ? Replicas::kAll : Replicas::kInSync, is_written, throttled);
+        state, world, partition, all ? Replicas::kAll : Replicas::kInSync, is_written, throttled);
     if (!missing.empty() && unavailable(world, driver, state, partition)) continue;
     if (!missing.empty()) {
       const auto explained = explained_unavailability(state, world, partition);
@@ -292,7 +298,8 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
       // Markers and aborted records are passed without being given out.
       if (lost.empty() && has_read(world, reader.node, partition)) continue;
       return fmt::format("{} has not read {} to its end{}{}", world.name(reader.node),
-                         name_of(partition, driver.watch()), rot_text(world, partition), lost);
+                         name_of(partition, driver.watch()),
+                         rot_text(state, world, partition, reader.next), lost);
     }
   }
   return places_missing(world, driver, state, excused);
@@ -406,7 +413,9 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   if (missing_.empty()) missing_ = reads_missing(world, driver, state, excused);
   if (missing_.empty()) missing_ = lag;
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;
-  chatter_.look(world, idle && all_healed && missing_.empty());
+  // A corrupt header may give any replica or consumer a position that no leader ever had.
+  const bool misled = std::ranges::any_of(state.partitions(), &PartitionState::misled);
+  chatter_.look(world, idle && all_healed && !misled && missing_.empty());
   if (missing_.empty()) missing_ = clients_missing(world, driver);
   const auto still_writes = [&](world::NodeIndex one) {
     return has_writes_under_way(world, driver, one);
@@ -422,9 +431,11 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
     missing_ = "an automatic commit is still to come";
   if (missing_.empty() && !confirms) missing_ = commits_missing(world, driver, history);
   if (missing_.empty()) missing_ = chatter_.text();
+  if (std::ranges::any_of(driver.roster().servers, [&](auto one) { return world.starting(one); }))
+    slow_until_ = world.now();
   const world::World::Behind behind = world.most_behind();
   if (behind.by > kBehind) {
-    overloaded_until_ = world.now();
+    slow_until_ = world.now();
     missing_ += (missing_.empty() ? "overloaded: " : "; overloaded: ") + behind.text;
   }
   return missing_.empty();

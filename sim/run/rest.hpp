@@ -45,8 +45,8 @@ class RestWatch {
             const checkers::ClusterState& state, const history::History& history);
   // What was missing at the last look, in words.
   [[nodiscard]] const std::string& missing() const { return missing_; }
-  // When a disk or a link last had more to do than it could: till then everything may be slow.
-  [[nodiscard]] Instant overloaded_until() const { return overloaded_until_; }
+  // When a disk or a link last had more to do than it could, or a server was in its start time.
+  [[nodiscard]] Instant slow_until() const { return slow_until_; }
   // When a member of a consumer group was last seen to have something left to read; 0 for never.
   [[nodiscard]] Instant lagging_until() const { return lagging_until_; }
   // Whether the last look saw such a member.
@@ -59,7 +59,7 @@ class RestWatch {
   Instant busy_until_{0};
   std::uint64_t traffic_ = 0;  // records acknowledged, given up and delivered
   Instant unsettled_until_{0};
-  Instant overloaded_until_{0};
+  Instant slow_until_{0};
   Instant lagging_until_{0};
   bool lags_ = false;
   std::optional<std::uint64_t> changes_;  // elections, ISR changes, fencings, resets

@@ -243,9 +243,9 @@ void Run::finish() {
     state.unrest = "no events are pending";
   }
   if (std::exchange(state.judged, true)) return;
-  // What must come about in time has its time once nothing is overloaded any more.
+  // What must come about in time has its time once nothing is overloaded or starting any more.
   std::optional<Instant> healed_since = state.driver.healed_at();
-  if (healed_since) healed_since = std::max(*healed_since, state.rest.overloaded_until());
+  if (healed_since) healed_since = std::max(*healed_since, state.rest.slow_until());
   state.suite.at_end(state.world,
                      {.event = state.world.events(),
                       .time = state.world.now(),

@@ -5,7 +5,7 @@ Finds the program in $LOGARIUM."""
 import json
 import unittest
 
-from verdict_test import SCENARIOS, call, member, producer, run
+from verdict_test import SCENARIOS, call, copier, member, producer, run
 
 THREE = [[1, 2, 3]]
 
@@ -24,14 +24,15 @@ def explanations(result):
 
 class Compaction(unittest.TestCase):
     @staticmethod
-    def case(reader, keys, policy='compact', **more):
+    def case(reader, keys, policy='compact', others=(), **more):
         config = {'cleanup.policy': policy, 'segment.ms': 1000, 'min.cleanable.dirty.ratio': '0.01'}
         keys = {'uniform': [0, keys]}
         return run(duration='60s', cluster={'config': {'log.cleaner.backoff.ms': 1000}},
-                   topics=[{'name': 't', 'assignment': THREE, 'config': config}],
+                   topics=[{'name': 't', 'assignment': THREE, 'config': config},
+                           {'name': 'out'}],
                    clients=[producer(rate='200/s', records=600, keys=keys,
                                      config={'linger.ms': 100}),
-                            producer(name='tick', rate='1/s', keys=keys), reader], **more)
+                            producer(name='tick', rate='1/s', keys=keys), reader, *others], **more)
 
     def test_a_consumer_that_passes_over_last_values_fails(self):
         reader = {'consumer': {'assign': 't', 'start': '12s', 'config': {'max.poll.records': 5}}}
@@ -45,6 +46,35 @@ class Compaction(unittest.TestCase):
         sound = self.case(reader, 50)
         self.assertEqual((sound['verdict'], sound['counts']['skipped']), ('pass', 0))
         self.assertGreater(sound['records']['consumers'][0]['compacted'], 500)
+
+    FEW = {'max.poll.records': 5}
+    READERS = {'K7': {'consumer': {'assign': 't', 'start': '12s', 'config': FEW}},
+               'G6': member(start='12s', config=FEW),
+               'T5': copier(start='12s', **{'from': 't', 'consumer config': FEW})}
+    BROKEN = {'off': ['position-follows-delivery']}
+
+    def test_what_later_happens_to_a_replica_excuses_nothing(self):
+        for fault in ({'wipe': 'broker(3)', 'for': '1s'}, {'crash': 'broker(3)', 'for': '1s'}):
+            faults = [{'at': '25s', **fault}]
+            for name, reader in self.READERS.items():
+                with self.subTest(name=name, fault=fault):
+                    result = self.case(reader, 10**6, faults=faults, rules=self.BROKEN)
+                    self.assertLessEqual({name, 'K1'}, violated(result))
+                    self.assertEqual(result['records']['consumers'][0]['compacted'], 1)
+                    self.assertEqual(self.case(reader, 300, faults=faults)['verdict'], 'pass')
+
+    def test_a_later_compaction_does_not_excuse_a_skip(self):
+        overwriter = producer(name='late', start='25s', rate='1000/s', records=5000,
+                              keys={'uniform': [0, 300]})
+        # The reader sees none of the new values, so all that it skips is compacted later.
+        away = [{'at': '24s', 'for': '15s', 'pause': 'client(reader-1)'}]
+        for name, reader in self.READERS.items():
+            with self.subTest(name=name):
+                reader = {kind: {**one, 'name': 'reader'} for kind, one in reader.items()}
+                more = {'others': [overwriter], 'faults': away}
+                result = self.case(reader, 300, rules=self.BROKEN, **more)
+                self.assertIn(name, violated(result))
+                self.assertEqual(self.case(reader, 300, **more)['verdict'], 'pass')
 
 
 class Resets(unittest.TestCase):
@@ -120,6 +150,26 @@ class FlippedBits(unittest.TestCase):
             runs = [run('--seed', str(seed), faults=faults, **case) for seed in range(1, 61)]
             self.assertEqual(set().union(*map(violated, runs)), set())
             self.assertTrue(any('bit-rot' in one['properties'][excused]['excuses'] for one in runs))
+
+
+class Balances(unittest.TestCase):
+    def test_a_deletion_before_the_first_transfer_does_not_excuse_the_sum(self):
+        bank = {'topic': 't', 'accounts': 2, 'rate': '1/s', 'pause': '600ms',
+                'restart after': '1h', 'producer config': {'transactional.id': 'bank'}}
+        late_commit = {'from': 'client(bank-1)', 'api': 'EndTxn', 'messages': 'request',
+                       'count': 1, 'by': '3s'}
+        bank['producer config']['request.timeout.ms'] = '2s'
+        topic = {'name': 't', 'partitions': 2}
+        result = run(
+            cluster={'config': {'logarium.transaction.version': 1}}, topics=[topic],
+            clients=[{'transfers': {**bank, 'name': 'bank', 'start': '8s'}},
+                     {'transfers': {**bank, 'name': 'standby', 'start': '20s'}}],
+            faults=[{'at': '1s', 'delete topic': 't'}, {'at': '2s', 'create topic': topic},
+                    {'when': {'transaction answered': 'bank', 'nth': 5}, 'latency': late_commit},
+                    {'when': {'transaction answered': 'bank', 'nth': 6}, 'delay': '400ms',
+                     'for': '8s', 'pause': 'client(bank-1)'}],
+            phases=[{'chaos': '28s'}, {'heal': 'all'}, {'quiesce': '20s'}])
+        self.assertEqual(violated(result), {'T1', 'T2'})
 
 
 class Members(unittest.TestCase):
