@@ -88,20 +88,23 @@ struct ReadingsTaker {
       most(Reading::kConsumerLag, ahead(leader->high_watermark, position.next));
     }
   }
-  void counts() {
-    const CountsView& counts = view.counts();
-    of(Reading::kRecordsIn) = whole(counts.records_in);
-    of(Reading::kRequests) = whole(counts.requests);
-    of(Reading::kFailedProduces) = whole(counts.failed_produces);
-    of(Reading::kIsrShrinks) = whole(counts.isr_shrinks);
-    of(Reading::kIsrExpands) = whole(counts.isr_expands);
-    of(Reading::kElections) = whole(counts.elections);
-    of(Reading::kUncleanElections) = whole(counts.unclean_elections);
-    of(Reading::kBatchesAcked) = whole(counts.batches_acked);
-    of(Reading::kAckNs) = whole(counts.ack_ns);
-    of(Reading::kMessagesLost) = whole(counts.messages_lost);
-  }
 };
+
+void read_counts(const CountsView& counts, Readings& out) {
+  const auto of = [&out](Reading reading) -> std::int64_t& {
+    return out[static_cast<std::size_t>(reading)];
+  };
+  of(Reading::kRecordsIn) = whole(counts.records_in);
+  of(Reading::kRequests) = whole(counts.requests);
+  of(Reading::kFailedProduces) = whole(counts.failed_produces);
+  of(Reading::kIsrShrinks) = whole(counts.isr_shrinks);
+  of(Reading::kIsrExpands) = whole(counts.isr_expands);
+  of(Reading::kElections) = whole(counts.elections);
+  of(Reading::kUncleanElections) = whole(counts.unclean_elections);
+  of(Reading::kBatchesAcked) = whole(counts.batches_acked);
+  of(Reading::kAckNs) = whole(counts.ack_ns);
+  of(Reading::kMessagesLost) = whole(counts.messages_lost);
+}
 
 // Puts neighbours together.
 void halve(std::vector<std::uint32_t>& bins) {
@@ -147,18 +150,20 @@ Readings readings_of(const View& view) {
   ReadingsTaker reader{view};
   for (const PartitionView& one : view.partitions()) reader.partition(one);
   for (std::uint32_t i = 0; i < view.nodes().size(); ++i) reader.node(i);
-  reader.counts();
+  read_counts(view.counts(), reader.out);
   return reader.out;
 }
 
 SummaryBuilder::SummaryBuilder(std::size_t nodes) {
   summary_.events_by_time.resize(nodes);
   summary_.events_by_order.resize(nodes);
+  delivered_.resize(nodes);
 }
 
 void SummaryBuilder::add_node() {
   summary_.events_by_time.emplace_back();
   summary_.events_by_order.emplace_back();
+  delivered_.emplace_back();
 }
 
 void SummaryBuilder::halve_time() {
@@ -212,6 +217,17 @@ void SummaryBuilder::read(const View& view) {
   credit_ = 0;
 }
 
+// Rates are differences between bins, so the numbers that only grow follow every event.
+void SummaryBuilder::count(std::uint32_t node, const View& after) {
+  read_counts(after.counts(), latest_);
+  std::int64_t& read = latest_[static_cast<std::size_t>(Reading::kRecordsRead)];
+  const std::uint64_t delivered = after.nodes()[node].delivered;
+  read = whole(static_cast<std::uint64_t>(read) + delivered -
+               std::exchange(delivered_[node], delivered));
+  std::copy(latest_.begin() + kGauges, latest_.end(),
+            summary_.readings[time_bin_].high.begin() + kGauges);
+}
+
 void SummaryBuilder::add(std::uint64_t number, Instant time, std::uint32_t node,
                          const InputRecord& input, const std::vector<Note>& notes,
                          const View& after) {
@@ -226,6 +242,7 @@ void SummaryBuilder::add(std::uint64_t number, Instant time, std::uint32_t node,
   add_one(summary_.events_by_order[node], order_bin());
   tell(number, time, node, input, notes, after);
   find_late_request(number, time, input);
+  count(node, after);
   // A reading costs as much as so many events, so that it is paid for by them.
   ++credit_;
   if (due_ && kEventsPerPart * credit_ >= after.partitions().size() + after.nodes().size()) {

@@ -108,10 +108,12 @@ class SummaryBuilder {
   void tell(std::uint64_t number, Instant time, std::uint32_t node, const InputRecord& input,
             const std::vector<Note>& notes, const View& after);
   void read(const View& view);
+  void count(std::uint32_t node, const View& after);
   void find_late_request(std::uint64_t number, Instant time, const InputRecord& input);
 
   Summary summary_;
   Readings latest_{};
+  std::vector<std::uint64_t> delivered_;  // by node
   std::size_t time_bin_ = 0;
   std::uint64_t credit_ = 0;  // events since the last reading, to pay for the next
   bool due_ = true;           // a reading is due

@@ -31,105 +31,7 @@ bool contains(const std::vector<std::uint32_t>& nodes, std::uint32_t node) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
-void trim_cleaned(LogView& log) {
-  if (!log.cleaned) return;
-  log.cleaned->from = std::max(log.cleaned->from, log.log_start);
-  log.cleaned->to = std::min(log.cleaned->to, log.log_end);
-  if (log.cleaned->from >= log.cleaned->to) log.cleaned.reset();
-}
-
-// The log that leads or holds records in the highest epoch; among equals the leader's, else the
-// longest. The metadata log has epochs in its records only.
-const LogView* newest_log(const std::vector<LogView>& logs) {
-  const auto rank = [](const LogView& log) {
-    const LeaderEpoch written = log.epochs.empty() ? LeaderEpoch(-1) : log.epochs.back().epoch;
-    return std::tuple(log.leading ? std::max(log.leader_epoch, written) : written, log.leading,
-                      log.log_end);
-  };
-  return logs.empty() ? nullptr : &*std::ranges::max_element(logs, {}, rank);
-}
-
-// The offset below which both logs have the same records.
-Offset common_end(const LogView& leader, const LogView& follower) {
-  const Offset start = std::max(leader.log_start, follower.log_start);
-  const Offset both = std::min(leader.log_end, follower.log_end);
-  const auto epoch_at = [](const LogView& log, Offset offset) {
-    auto after = std::find_if(log.epochs.begin(), log.epochs.end(),
-                              [offset](const EpochRange& range) { return range.start > offset; });
-    return after == log.epochs.begin() ? LeaderEpoch(-1) : std::prev(after)->epoch;
-  };
-  std::vector<Offset> borders{start};
-  for (const LogView* log : {&leader, &follower}) {
-    for (const EpochRange& range : log->epochs) {
-      if (range.start > start) borders.push_back(range.start);
-    }
-  }
-  std::sort(borders.begin(), borders.end());
-  for (const Offset border : borders) {
-    if (border < both && epoch_at(leader, border) != epoch_at(follower, border)) return border;
-  }
-  return both;
-}
-
 }  // namespace
-
-// ---- parts --------------------------------------------------------------------------------------
-
-Offset LogView::last_stable() const {
-  const Offset from = transactions.unstable_from;
-  return from < Offset(0) ? high_watermark : std::min(std::max(from, log_start), high_watermark);
-}
-
-void LogView::cut(Offset end) {
-  while (!epochs.empty() && epochs.back().start >= end) epochs.pop_back();
-}
-
-void LogView::drop_below(Offset start) {
-  std::size_t drop = 0;
-  while (drop + 1 < epochs.size() && epochs[drop + 1].start <= start) ++drop;
-  epochs.erase(epochs.begin(), epochs.begin() + static_cast<std::ptrdiff_t>(drop));
-  if (!epochs.empty()) epochs.front().start = std::max(epochs.front().start, start);
-  if (log_end <= start) epochs.clear();
-  transactions.drop_below(start);
-  trim_cleaned(*this);
-}
-
-void LogView::append(Offset base, LeaderEpoch epoch) {
-  if (!epochs.empty() && epochs.back().epoch == epoch) return;
-  epochs.push_back({epoch, std::max(base, log_start)});
-}
-
-const LogView* PartitionView::log(std::uint32_t node) const {
-  const auto at = std::find_if(logs.begin(), logs.end(),
-                               [node](const LogView& log) { return log.node == node; });
-  return at == logs.end() ? nullptr : &*at;
-}
-
-const LogView* PartitionView::leader_log() const {
-  const LogView* newest = newest_log(logs);
-  return newest != nullptr && newest->leading && newest->open ? newest : nullptr;
-}
-
-std::optional<Offset> PartitionView::committed_end() const {
-  const LogView* newest = newest_log(logs);
-  if (deleted || newest == nullptr) return std::nullopt;
-  Offset end = std::max(Offset(0), newest->high_watermark);
-  for (const LogView& other : logs) {
-    if (other.high_watermark <= end) continue;
-    end = std::max(end, std::min(other.high_watermark, common_end(*newest, other)));
-  }
-  return end;
-}
-
-std::optional<Divergence> divergence(const PartitionView& partition, const LogView& follower) {
-  const LogView* leader = partition.leader_log();
-  if (leader == nullptr || leader->node == follower.node) return std::nullopt;
-  const Offset agreed = common_end(*leader, follower);
-  if (agreed >= follower.log_end) return std::nullopt;
-  return Divergence{agreed, follower.log_end};
-}
-
-// ---- the whole ----------------------------------------------------------------------------------
 
 View::View(const std::vector<NodeInfo>& nodes) {
   nodes_.reserve(nodes.size());
@@ -211,6 +113,7 @@ struct View::Folder {
     LogView& one = log(n.partition);
     one.open = true;
     one.leading = false;
+    if (one.caught_up == Instant{0}) one.caught_up = self.time_;
     one.leader_epoch = LeaderEpoch(-1);
     one.isr = one.maximal_isr = ReplicaSet(0);
     one.cut(n.log_end);
@@ -272,7 +175,7 @@ struct View::Folder {
     one.cut(n.to);
     one.log_end = n.to;
     one.transactions.cut(n.to);
-    trim_cleaned(one);
+    one.trim_cleaned();
     if (n.to > n.from) one.epochs.clear();
     one.synced_end = std::min(one.synced_end, n.to);
     ++self.counts_.truncations;
@@ -300,7 +203,7 @@ struct View::Folder {
     const CleanedRange was = one.cleaned.value_or(CleanedRange{n.base, n.next, 0, {}});
     one.cleaned = CleanedRange{std::min(was.from, n.base), std::max(was.to, n.next),
                                was.removed + static_cast<std::uint64_t>(n.removed), self.time_};
-    trim_cleaned(one);
+    one.trim_cleaned();
   }
   void close_logs() const {
     for (PartitionView& partition : self.partitions_) {
@@ -401,23 +304,31 @@ struct View::Folder {
   void operator()(const note::BrokerInControlledShutdown& n) const { change_broker(n); }
 
   // ---- consumer groups
-  void operator()(const note::OffsetCommitted& n) const {
+  void operator()(const note::OffsetCommitted& n) const { commit(n.group, n.partition, n.offset); }
+  // A failover may have lost the last commits.
+  void operator()(const note::PositionFromCommit& n) const {
+    if (self.committed(n.group, n.partition) <= n.offset) return;
+    if (n.offset < Offset(0)) return forget(n.group, n.partition);
+    commit(n.group, n.partition, n.offset);
+  }
+  void operator()(const note::OffsetForgotten& n) const { forget(n.group, n.partition); }
+  void commit(GroupRef group, PartitionRef partition, Offset offset) const {
     std::vector<CommittedView>& all = self.committed_;
     auto of = std::lower_bound(
-        all.begin(), all.end(), n.group,
+        all.begin(), all.end(), group,
         [](const CommittedView& one, GroupRef wanted) { return one.group < wanted; });
-    if (of == all.end() || of->group != n.group) of = all.insert(of, CommittedView{n.group, {}});
-    auto at = place_of(of->offsets, n.partition);
-    if (at == of->offsets.end() || at->partition != n.partition) {
-      at = of->offsets.insert(at, PositionView{n.partition, {}});
+    if (of == all.end() || of->group != group) of = all.insert(of, CommittedView{group, {}});
+    auto at = place_of(of->offsets, partition);
+    if (at == of->offsets.end() || at->partition != partition) {
+      at = of->offsets.insert(at, PositionView{partition, {}});
     }
-    at->next = n.offset;
+    at->next = offset;
   }
-  void operator()(const note::OffsetForgotten& n) const {
+  void forget(GroupRef group, PartitionRef partition) const {
     for (CommittedView& one : self.committed_) {
-      if (one.group != n.group) continue;
-      const auto at = place_of(one.offsets, n.partition);
-      if (at != one.offsets.end() && at->partition == n.partition) one.offsets.erase(at);
+      if (one.group != group) continue;
+      const auto at = place_of(one.offsets, partition);
+      if (at != one.offsets.end() && at->partition == partition) one.offsets.erase(at);
     }
   }
 

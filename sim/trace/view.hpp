@@ -80,6 +80,7 @@ struct LogView {
   [[nodiscard]] Offset last_stable() const;
   void cut(Offset end);
   void drop_below(Offset start);
+  void trim_cleaned();  // to what the log holds
   void append(Offset base, LeaderEpoch epoch);
   void describe(StateVisitor& v) const;
 };

@@ -339,13 +339,13 @@ struct NoteWords {
   std::string operator()(const note::RebalanceStarted& n) const {
     return fmt::format("{} rebalances: {}{}{}", group(n.group),
                        n.member.value() == 0 ? "" : member(n.member) + " ", viz::words_of(n.reason),
-                       timer_of(n.reason));
+                       timer_of(n.group, n.reason));
   }
   // Which setting ended the wait for a member; empty where none did.
-  [[nodiscard]] std::string timer_of(note::RebalanceReason reason) const {
+  [[nodiscard]] std::string timer_of(GroupRef of_group, note::RebalanceReason reason) const {
     if (reason == note::RebalanceReason::kSessionExpired) {
       // With the newer protocol the coordinator says how long a session is.
-      const bool newer = labels.setting("group.protocol") == "consumer";
+      const bool newer = labels.members_of(of_group).newer_protocol;
       return fmt::format(" ({})", labels.timeout(newer ? "group.consumer.session.timeout.ms"
                                                        : "session.timeout.ms"));
     }

@@ -147,11 +147,39 @@ std::string headline(const RunIndex& index, const Filter& filter,
   return out;
 }
 
+// Of the partitions that one event changes, its line begins with one that the filter asks for, and
+// among those with an unclean election.
+void lead_with_wanted(EventRow& row, const trace::Event& event, const Filter& filter,
+                      const Labels& labels) {
+  trace::Event alone{event.number, event.time, event.node, event.input, {}, {}};
+  const note::PartitionCommitted *first = nullptr, *wanted = nullptr;
+  for (const Note& note : event.notes) {
+    const auto* one = note.get_if<note::PartitionCommitted>();
+    if (one == nullptr) continue;
+    if (first == nullptr) first = one;
+    const bool unclean = one->election == note::ElectionKind::kUnclean;
+    alone.notes = {note};
+    if ((wanted != nullptr && !unclean) || !filter.passes(alone, labels)) continue;
+    wanted = one;
+    if (unclean) break;
+  }
+  if (wanted == nullptr || wanted == first) return;
+  const std::string about = labels.partition(wanted->partition) + ": ";
+  const auto at =
+      std::ranges::find_if(row.notes, [&about](const auto& one) { return one.starts_with(about); });
+  if (at == row.notes.end()) return;
+  std::iter_swap(row.notes.begin(), at);
+  row.text = line_of(row.notes);
+}
+
 // With a filter that asks for records a row says what happened to them, and nothing else.
-EventRow row_for(const RunIndex& index, const trace::Event& event,
+EventRow row_for(const RunIndex& index, const trace::Event& event, const Filter& filter,
                  const std::vector<RecordRef>& records) {
   EventRow row = make_row(index, event);
-  if (records.empty()) return row;
+  if (records.empty()) {
+    lead_with_wanted(row, event, filter, index.labels());
+    return row;
+  }
   trace::Event about = event;
   about.notes = notes_about(event, records);
   if (about.notes.empty()) return row;
@@ -208,13 +236,13 @@ Result<EventsModel> make_events(const RunIndex& index, const Filter& filter,
   model.searched_from = std::max<std::uint64_t>(search.reached(), 1);
   model.more_before = search.more();
   for (auto at = search.found().rbegin(); at != search.found().rend(); ++at) {
-    model.rows.push_back(row_for(index, *at, records));
+    model.rows.push_back(row_for(index, *at, filter, records));
   }
   if (anchor > 0) {
     const Result<trace::Event> event = index.event(anchor);
     if (!event) return event.error();
     model.anchor_passes = filter.passes(event.value(), index.labels());
-    if (model.anchor_passes) model.rows.push_back(row_for(index, event.value(), records));
+    if (model.anchor_passes) model.rows.push_back(row_for(index, event.value(), filter, records));
   }
   if (!model.rows.empty()) model.current = model.rows.size() - 1;
   if (Result<> done = search.look(anchor, true, request.after, request.scan_max); !done) {
@@ -223,7 +251,7 @@ Result<EventsModel> make_events(const RunIndex& index, const Filter& filter,
   model.searched_to = std::max(search.reached(), anchor);
   model.more_after = search.more();
   for (const trace::Event& event : search.found()) {
-    model.rows.push_back(row_for(index, event, records));
+    model.rows.push_back(row_for(index, event, filter, records));
   }
   return model;
 }

@@ -16,10 +16,7 @@ namespace {
 constexpr Duration kTroubleMin = milliseconds(500);
 
 bool has_newer_protocol(const RunIndex& index, const GroupHistory& group) {
-  const auto of_group = index.story().group_configs.find(group.name);
-  if (of_group == index.story().group_configs.end()) return false;
-  const auto protocol = of_group->second.find("group.protocol");
-  return protocol != of_group->second.end() && protocol->second == "consumer";
+  return index.labels().members_of(group.ref).newer_protocol;
 }
 std::string session_setting(const RunIndex& index, const GroupHistory& group) {
   return has_newer_protocol(index, group) ? "group.consumer.session.timeout.ms"
@@ -67,6 +64,12 @@ class GapTeller {
   }
 
   void begin() {
+    if (gap_.added) {
+      line(gap_.first, gap_.from, coordinator_at(gap_.first), name() + " is added to its topic");
+      if (!has_newer_protocol(index_, group_))
+        advise(fmt::format("the group rebalances when its members notice the partition ({})",
+                           setting("metadata.max.age.ms")));
+    }
     if (gap_.before == nullptr) return;
     const Holding& was = *gap_.before;
     if (gap_.silence != nullptr) {
@@ -147,11 +150,12 @@ class GapTeller {
           gap_.before != nullptr && gap_.before->end == HoldingEnd::kDown && reason.at > gap_.from
               ? reason.at - gap_.from
               : Duration{};
-      advise(
-          fmt::format("the group waited {}for the session of {} to expire ({}); a consumer that "
-                      "closes cleanly leaves at once",
-                      silent >= kTroubleMin ? how_long(silent) + " " : "",
-                      labels_.member(reason.member), setting(session_setting(index_, group_))));
+      advise(fmt::format("the group waited {}for the session of {} to expire ({}); {}",
+                         silent >= kTroubleMin ? how_long(silent) + " " : "",
+                         labels_.member(reason.member), setting(session_setting(index_, group_)),
+                         labels_.members_of(group_.ref).are_static
+                             ? "a static member keeps its place also when it closes"
+                             : "a consumer that closes cleanly leaves at once"));
     }
     if (reason.reason == RebalanceReason::kMemberLeft && polled_too_late(reason)) {
       advise(
@@ -179,6 +183,12 @@ class GapTeller {
     if (&one == &group_.rebalances.all().front()) {
       return advise(tell_assembly(index_, group_));
     }
+    // It never responded, and the reason for its removal has the advice.
+    const auto removes_it = [&one](const run::RebalanceReason& reason) {
+      return reason.member == one.slowest &&
+             reason.reason == note::RebalanceReason::kSessionExpired;
+    };
+    if (std::ranges::any_of(one.reasons, removes_it)) return;
     const bool newer = has_newer_protocol(index_, group_);
     advise(fmt::format(
         "the group waited {} for {}, which responds after its next heartbeat ({}) and poll "

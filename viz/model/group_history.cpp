@@ -32,7 +32,16 @@ class GroupHistorian {
   }
 
   // ---- the coordinator
-  void operator()(const note::PartitionCommitted& n) { coordinators_.apply(n); }
+  void operator()(const note::PartitionCommitted& n) {
+    coordinators_.apply(n);
+    if (n.election != note::ElectionKind::kInitial) return;
+    for (GroupHistory& one : out_) {
+      const auto first = one.partitions.find({n.partition.topic, PartitionIndex(0)});
+      if (first == one.partitions.end() || first->second.empty() || first->second.back().last != 0)
+        continue;
+      if (one.partitions.try_emplace(n.partition).second) one.added[n.partition] = at();
+    }
+  }
   void operator()(const note::GroupStateChanged& n) {
     GroupHistory& one = group(n.group);
     if (!coordinates(one)) return;
@@ -121,10 +130,11 @@ class GroupHistorian {
       for (const auto& [ref, partition] : held->second) let_go(ref, partition, HoldingEnd::kDown);
       held_.erase(held);
     }
-    // Who stops in good order has told its coordinator so.
+    // Who stops in good order has told its coordinator so, unless it is a static member.
     if (n.cause != note::EndCause::kClean || labels_.is_server(event_->node)) return;
     for (GroupHistory& one : out_) {
-      if (Membership* member = member_at(one, event_->node)) leave(*member);
+      Membership* member = member_at(one, event_->node);
+      if (member != nullptr && !labels_.members_of(one.ref).are_static) leave(*member);
     }
   }
   void operator()(const note::TopicDeleted& n) {

@@ -70,6 +70,7 @@ struct ReadGap {
   const Silence* silence = nullptr;   // with which it began; null: `before` ended
   std::uint64_t first = 0, last = 0;  // events; last is 0 while it goes on
   Instant from, to;
+  bool added = false;  // it begins when the partition is added to a topic that the group reads
 
   [[nodiscard]] bool at(std::uint64_t event) const {
     return first <= event && (last == 0 || event < last);
@@ -106,6 +107,7 @@ struct GroupHistory {
   std::vector<Membership> members;                          // by beginning
   std::vector<Silence> silences;                            // of all clients, by beginning
   std::map<PartitionRef, std::vector<Holding>> partitions;  // by beginning
+  std::map<PartitionRef, run::Rebalances::At> added;        // to a topic that it was reading
 
   // The state in force after that event; null: the group was not there yet.
   [[nodiscard]] const State* state_at(std::uint64_t event) const;

@@ -76,13 +76,20 @@ std::optional<Instant> GroupHistory::counts_since(std::uint64_t event) const {
 std::vector<ReadGap> GroupHistory::gaps(PartitionRef partition) const {
   std::vector<ReadGap> out;
   const auto found = partitions.find(partition);
-  if (found == partitions.end() || found->second.empty()) return out;
+  const auto since = added.find(partition);
+  const bool is_added = since != added.end();
+  if (found == partitions.end() || found->second.empty()) {
+    if (is_added)
+      out.push_back(
+          {.first = since->second.event, .from = since->second.time, .to = {}, .added = true});
+    return out;
+  }
   std::vector<PartitionReading> readings;
   for (const Holding& one : found->second) add_readings(readings, one, silences);
   std::stable_sort(
       readings.begin(), readings.end(),
       [](const PartitionReading& a, const PartitionReading& b) { return a.first < b.first; });
-  // What has been read so far ends with this. A partition that came when the group had assembled
+  // What has been read so far ends with this. A topic that came when the group had assembled
   // long ago was waited for by nobody.
   PartitionReading reached;
   const std::vector<run::Rebalance>& all = rebalances.all();
@@ -91,10 +98,11 @@ std::vector<ReadGap> GroupHistory::gaps(PartitionRef partition) const {
       !all.empty() && all.front().first <= begun && (all.size() == 1 || begun < all[1].first);
   reached.last = from_the_first ? all.front().first : begun;
   reached.to = from_the_first ? all.front().began : found->second.front().from;
+  if (is_added) reached.last = since->second.event, reached.to = since->second.time;
   for (const PartitionReading& one : readings) {
     if (one.first > reached.last) {
-      out.push_back(
-          {reached.of, one.of, reached.silence, reached.last, one.first, reached.to, one.from});
+      out.push_back({reached.of, one.of, reached.silence, reached.last, one.first, reached.to,
+                     one.from, is_added && reached.of == nullptr});
     }
     if (one.last == 0) return out;
     if (one.last >= reached.last) reached = one;

@@ -214,8 +214,10 @@ class GroupMaker {
     }
   }
   void add_partition(PartitionRef ref, const std::vector<Holding>& holdings) {
-    if (holdings.empty()) return;
-    if (holdings.front().first > now_.event && !coming(&holdings.front())) return;
+    const bool added = group_.added.contains(ref) && group_.added.at(ref).event <= now_.event;
+    if (!added &&
+        (holdings.empty() || (holdings.front().first > now_.event && !coming(&holdings.front()))))
+      return;
     const trace::PartitionView* known = now_.view.find(ref);
     if (known != nullptr && known->deleted) return;
     GroupPartition one = offsets_of(ref);
@@ -231,7 +233,8 @@ class GroupMaker {
       const Instant to = gap.at(now_.event) ? now_.time : gap.to;
       if (gap.at(now_.event)) one.unread = to - gap.from;
       // Of a partition's first reader the group may hear when the others read already.
-      const Instant counts = gap.before == nullptr || !counts_since_ ? to : *counts_since_;
+      const Instant counts =
+          (gap.before == nullptr && !gap.added) || !counts_since_ ? to : *counts_since_;
       const Instant middle = std::clamp(counts, gap.from, to);
       one.assembly = one.assembly + (middle - gap.from);
       one.unread_in_all = one.unread_in_all + (to - middle);
@@ -344,7 +347,7 @@ class GroupMaker {
       if (one.first > now_.event) break;
       if (one.at(now_.event)) return one;
       const bool longer = out && one.to - one.from >= out->to - out->from;
-      if (!out || out->before == nullptr || longer) out = one;
+      if (!out || (out->before == nullptr && !out->added) || longer) out = one;
     }
     return out;
   }
@@ -354,7 +357,7 @@ class GroupMaker {
       if (one.owner) return fmt::format("reads of {} have been stalled for {}", one.name, since);
       return fmt::format("{} has had no owner for {}", one.name, since);
     }
-    if (gap.before == nullptr) {
+    if (gap.before == nullptr && !gap.added) {
       return one.name + " has had a reader since the first rebalance";
     }
     const std::string what =

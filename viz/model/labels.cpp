@@ -100,6 +100,15 @@ std::string Labels::partition(PartitionRef ref) const {
 
 void Labels::name_group(const std::string& name) { groups_[group_ref(name)] = name; }
 
+void Labels::describe_group(const std::string& name, Members members) {
+  group_members_[group_ref(name)] = members;
+}
+
+Labels::Members Labels::members_of(GroupRef ref) const {
+  const auto at = group_members_.find(ref);
+  return at == group_members_.end() ? Members{} : at->second;
+}
+
 std::string Labels::group(GroupRef ref) const {
   const auto at = groups_.find(ref);
   return at == groups_.end() ? fmt::format("{:08x}", ref.value() >> 32) : at->second;

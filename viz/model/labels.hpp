@@ -47,6 +47,12 @@ class Labels {
   // "billing"; the first half of its number where its name is not known.
   void name_group(const std::string& name);
   [[nodiscard]] std::string group(GroupRef ref) const;
+  // What a scenario says of all members of a group.
+  struct Members {
+    bool newer_protocol = false, are_static = false;
+  };
+  void describe_group(const std::string& name, Members members);
+  [[nodiscard]] Members members_of(GroupRef ref) const;
   // "w1": the client that was this member of a group; "?" and its number where that is not known,
   // as of one that asked to join and never became a member.
   void name_member(MemberRef ref, std::uint32_t node);
@@ -102,6 +108,7 @@ class Labels {
   std::vector<std::string> faults_;
   std::map<std::string, std::string> clients_;
   std::map<GroupRef, std::string> groups_;
+  std::map<GroupRef, Members> group_members_;
   std::map<MemberRef, std::uint32_t> members_;
   std::map<TransactionRef, std::string> ids_;
   std::map<ProducerId, TransactionRef> producers_;

@@ -24,7 +24,15 @@ struct Committed {
   std::vector<NodeId> replicas;
   std::optional<NodeId> leader;
   LeaderEpoch epoch{-1};
-  ReplicaSet isr;
+  ReplicaSet isr;  // by places in `replicas`
+
+  [[nodiscard]] std::set<NodeId> members() const {
+    std::set<NodeId> out;
+    for (std::size_t i = 0; i < replicas.size(); ++i) {
+      if ((isr.value() >> i & 1) != 0) out.insert(replicas[i]);
+    }
+    return out;
+  }
 };
 
 // Brokers that the controller does not count on.
@@ -100,19 +108,20 @@ class Collector {
   void operator()(const note::ReassignmentCompleted& n) { tell(NotableKind::kTopic, n.partition); }
   void operator()(const note::ReplicaPlaced& n) {
     if (n.count < 0 || n.count > 32 || n.position < 0 || n.position >= n.count) return;
-    Committed& one = committed_[n.partition];
-    one.replicas.resize(static_cast<std::size_t>(n.count));
-    one.replicas[static_cast<std::size_t>(n.position)] = n.node;
+    std::vector<NodeId>& replicas = placed_[n.partition];
+    replicas.resize(static_cast<std::size_t>(n.count));
+    replicas[static_cast<std::size_t>(n.position)] = n.node;
   }
   void operator()(const note::PartitionCommitted& n) {
     Committed& one = committed_[n.partition];
     const Committed before = one;
+    one.replicas = placed_[n.partition];
     one.leader = n.leader.value() < 0 ? std::nullopt : std::optional(n.leader);
     one.epoch = n.leader_epoch;
     one.isr = n.isr;
     if (before.epoch.value() < 0) return;  // its creation
     if (before.leader != one.leader) return election(n, before, one);
-    if (before.isr != one.isr) {
+    if (before.members() != one.members()) {
       tell(NotableKind::kIsrChange, n.partition,
            fmt::format("{}: ISR {} -> {}{}", labels_.partition(n.partition), set_of_nodes(before),
                        set_of_nodes(one), late(before, one)));
@@ -127,7 +136,7 @@ class Collector {
     std::string text =
         fmt::format("{}: leader {} -> {}, epoch {} -> {}", labels_.partition(n.partition),
                     name(before.leader), name(one.leader), before.epoch.value(), one.epoch.value());
-    if (before.isr != one.isr) {
+    if (before.members() != one.members()) {
       text += fmt::format(", ISR {} -> {}", set_of_nodes(before), set_of_nodes(one));
     }
     tell(NotableKind::kElection, n.partition, text + (unclean ? ", unclean" : ""));
@@ -168,6 +177,7 @@ class Collector {
   const trace::Event* event_ = nullptr;
   const Note* note_ = nullptr;
   std::map<PartitionRef, Committed> committed_;
+  std::map<PartitionRef, std::vector<NodeId>> placed_;  // in force from the next commit on
   std::set<NodeId> absent_, live_;
   std::vector<Notable> out_;
 };

@@ -116,6 +116,7 @@ ReplicaLane make_lane(const trace::View& view, const Labels& labels,
   lane.leads = partition.leader == id;
   lane.in_isr = partition.in(partition.isr, id);
   lane.down = !state.up;
+  lane.powerless = lane.down && state.ended == note::EndCause::kPowerLoss;
   lane.role = role_of(lane, state, labels);
   if (partition.ref == kMetadataPartition && !lane.down) fill_quorum_role(lane, view);
   const trace::LogView* log = partition.log(node);
@@ -221,7 +222,9 @@ std::string dump(const ReplicasModel& model) {
     }
     out += fmt::format("start {}  {}  on disk below {}", lane.log_start.value(), lane.summary,
                        offset_text(lane.synced_end));
-    if (lane.unsynced > 0) out += "  not on disk yet " + counted(lane.unsynced, "record");
+    if (lane.unsynced > 0)
+      out += (lane.powerless ? "  may have lost " : "  not on disk yet ") +
+             counted(lane.unsynced, "record");
     if (!lane.lag.empty()) out += "  behind " + lane.lag;
     if (lane.high_watermark_lag > 0) {
       out += "  HW behind " + counted(lane.high_watermark_lag, "record");

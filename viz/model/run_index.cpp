@@ -140,7 +140,14 @@ void RunIndex::State::read_story() {
   }
   labels.name_settings(story.settings);
   labels.name_racks(story.racks);
-  for (const std::string& group : story.groups) labels.name_group(group);
+  for (const std::string& group : story.groups) {
+    labels.name_group(group);
+    const auto configs = story.group_configs.find(group);
+    const bool newer = configs != story.group_configs.end() &&
+                       configs->second.contains("group.protocol") &&
+                       configs->second.at("group.protocol") == "consumer";
+    labels.describe_group(group, {newer, !story.dynamic_groups.contains(group)});
+  }
   for (const auto& [name, kind] : story.clients) labels.name_clients(name, kind);
   for (const std::string& group : info.groups) labels.name_group(group);
   // A client that joins later has its own name for a transactional id.

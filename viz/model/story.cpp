@@ -175,6 +175,8 @@ Story read_story(const trace::RunInfo& info) {
     if (!client.name.empty()) out.clients[client.name] = scenario::kind_name(client.kind);
     if (client.group.empty()) continue;
     out.groups.push_back(client.group);
+    if (!client.is_static && !client.config.contains("group.instance.id"))
+      out.dynamic_groups.insert(client.group);
     for (const auto& [name, value] : client.config) {
       const bool number = value.number && value.number->is_constant();
       const std::string text = number ? fmt::format("{}", value.number->value()) : value.text;

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,7 @@ struct Story {
   std::vector<std::string> groups;      // that its consumers are members of
   // Configs of their members as the scenario sets them, by group and name.
   std::map<std::string, std::map<std::string, std::string>> group_configs;
+  std::set<std::string> dynamic_groups;  // with a member that is not static
   // Kafka's settings by name, as its servers, producers and consumers have them: defaults, and what
   // the scenario sets. One that differs among them has no value here.
   std::map<std::string, std::string, std::less<>> settings;

@@ -84,7 +84,9 @@ void draw_lane_text(Ui& ui, const Rect& left, Rect right, const ReplicaLane& lan
   const std::string lag =
       lane.lag.empty() ? (lane.compared && !lane.down ? "caught up" : "") : "behind " + lane.lag;
   const std::string disk =
-      lane.unsynced > 0 ? fmt::format("{} not on disk yet", lane.unsynced) : "";
+      lane.unsynced > 0
+          ? fmt::format("{} {}", lane.unsynced, lane.powerless ? "may be lost" : "not on disk yet")
+          : "";
   const std::string both = lag + (lag.empty() || disk.empty() ? "" : "; ") + disk;
   const std::string& first = lane.behind > 0 || disk.empty() ? lag : disk;
   const std::string brief = lane.behind > 0 ? fmt::format("behind {}", lane.behind) : lag;
