@@ -227,13 +227,30 @@ Result<> check_topic_ids(const fs::path& directory) {
   return Ok{};
 }
 
-// Recovery would cut the log there, and with it the topics that were created later. An incomplete
-// last batch is what a crash leaves, and was never committed.
-std::string damage_in(const fs::path& log) {
-  for (const auto& [base, path] : segments_in(log)) {
+// The offset up to which the newest snapshot replaces the metadata log; empty without one.
+std::optional<Offset> snapshot_end(const fs::path& log) {
+  std::optional<Offset> end;
+  for (const std::string& name : names_in(log)) {
+    const auto parsed = log::parse_offset_name(name);
+    if (parsed && name.ends_with(".checkpoint")) end = parsed->base;
+  }
+  return end;
+}
+
+// Recovery would truncate the metadata log there, and drop the topics that were created later. A
+// crash may leave a bad last batch, and after a clean stop what a snapshot replaces is not read.
+std::string damage_in(const fs::path& directory) {
+  const bool clean = fs::exists(directory / ".kafka_cleanshutdown");
+  const std::optional<Offset> snapshot = snapshot_end(directory / kMetadataLog);
+  const std::map<Offset, fs::path> segments = segments_in(directory / kMetadataLog);
+  for (const auto& [base, path] : segments) {
     SegmentFile file(path);
-    while (file.next()) continue;
-    if (file.rest() == SegmentFile::Rest::kDamaged || file.rest() == SegmentFile::Rest::kOldFormat)
+    Offset end = base;
+    while (const auto batch = file.next()) end = batch->next_offset();
+    if (file.rest() == SegmentFile::Rest::kNothing || file.rest() == SegmentFile::Rest::kTorn)
+      continue;
+    const bool torn = file.in_last_batch() && base == segments.rbegin()->first;
+    if (clean ? end >= snapshot : !torn)
       return fmt::format("{} is damaged at byte {}", path.string(), file.position());
   }
   return {};
@@ -264,11 +281,10 @@ Result<KafkaDirectory> KafkaDirectory::inspect(const NodePlan& node,
     }
     directory.has_partitions_ = node.roles.broker && !partitions_in(node.directory).empty();
     const fs::path metadata = fs::path(node.directory) / kMetadataLog;
-    const auto is_snapshot = [](const std::string& name) { return name.ends_with(".checkpoint"); };
     directory.has_metadata_ =
-        has_records(metadata) ||
-        (!segments_in(metadata).empty() && std::ranges::any_of(names_in(metadata), is_snapshot));
-    if (node.roles.controller && !directory.is_kafkas()) directory.damage_ = damage_in(metadata);
+        has_records(metadata) || (!segments_in(metadata).empty() && snapshot_end(metadata));
+    if (node.roles.controller && !directory.is_kafkas())
+      directory.damage_ = damage_in(node.directory);
     if (!node.roles.broker) return directory;
     if (const Result<> safe = check_no_foreign_folder(node.directory, directory.is_kafkas()); !safe)
       return refused(safe.error().message);

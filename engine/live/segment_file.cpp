@@ -81,6 +81,7 @@ std::optional<protocol::Batch> SegmentFile::next() {
                         batch.last_offset_delta >= 0;
   if (!possible || !batch.crc_matches()) {
     rest_ = Rest::kDamaged;
+    in_last_batch_ = position_ + size == size_;
     return std::nullopt;
   }
   position_ += size;

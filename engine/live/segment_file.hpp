@@ -39,6 +39,8 @@ class SegmentFile {
   [[nodiscard]] std::optional<protocol::Batch> next();
   // REQUIRES: next() gave nothing.
   [[nodiscard]] Rest rest() const { return rest_; }
+  // Whether the damage is in a batch with which the file ends.
+  [[nodiscard]] bool in_last_batch() const { return in_last_batch_; }
   [[nodiscard]] std::int64_t position() const { return position_; }
 
  private:
@@ -51,6 +53,7 @@ class SegmentFile {
   std::int64_t size_;
   std::int64_t position_;
   Rest rest_ = Rest::kNothing;
+  bool in_last_batch_ = false;
 };
 
 }  // namespace logarium::live

@@ -97,6 +97,7 @@ struct Evidence {
   struct Backoff {
     history::Period period;
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
+    bool of_metadata = false;  // no batch has failed, but the Metadata requests for its topic
   };
   using Backoffs = std::map<std::pair<history::ClientId, PartitionRef>, std::vector<Backoff>>;
   Backoffs backoffs;

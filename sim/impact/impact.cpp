@@ -218,7 +218,8 @@ class ImpactFinder {
                                                  [](const auto& one) { return one.period.to; });
       if (cause.why == Why::kUnknown && next != backoffs->second.end() &&
           next->period.from <= middle)
-        cause = {.why = Why::kRetryBackoff, .error = next->error};
+        cause = {.why = next->of_metadata ? Why::kNoMetadata : Why::kRetryBackoff,
+                 .error = next->error};
     }
     return phases;
   }

@@ -54,8 +54,8 @@ void WireCommits::add_last_refusal(const Committer& who, std::vector<history::Pe
     return;
   }
   const history::Period since{state.attempt_ended, run_.world().now()};
-  if (!state.present || !run_.history().commit_waiters().at(who).failing() ||
-      since.length() <= history::kStall)
+  if (!state.present || !(of_offsets || state.open) ||
+      !run_.history().commit_waiters().at(who).failing() || since.length() <= history::kStall)
     return;
   doubts.push_back(since);
   evidence.remarks.push_back(printable(fmt::format(

@@ -137,6 +137,15 @@ std::optional<history::Period> WireCommits::Committing::withheld_until(Instant n
   return history::Period{*announced, now};
 }
 
+// A search that had found the coordinator a while ago is over.
+void WireCommits::Committing::searches(Instant now) {
+  if (std::exchange(found, false) && cut_off && now - cut_off->to > history::kStall) {
+    if (is_cut_off()) doubts.push_back(*cut_off);
+    cut_off.reset();
+  }
+  cut_off = history::Period{cut_off ? cut_off->from : now, now};
+}
+
 void WireCommits::Committing::ends_announcement(Instant now) {
   if (const auto period = withheld_until(now)) withheld.push_back(*period);
   announced.reset();
@@ -171,7 +180,9 @@ std::vector<WireCommits::Committing*> WireCommits::seekers(NodeIndex client,
     out.push_back(&committers_[{Committer::Kind::kTransactions, client.value(), id}]);
   for (const std::string& group : touched.groups) {
     const auto known = committers_.find({Committer::Kind::kOffsets, client.value(), group});
-    if (known != committers_.end() && known->second.present) out.push_back(&known->second);
+    if (known == committers_.end() || !known->second.present) continue;
+    if (known->second.member_at || known->second.attempt_ended > Instant{0})
+      out.push_back(&known->second);
   }
   return out;
 }
@@ -192,8 +203,8 @@ void WireCommits::hear_lookup(NodeIndex client, const Message& request, const Me
         now - state.cut_off->to > history::kStall)
       state.cut_off.reset();
     // The first lookup in a healthy cluster is refused until the internal topic exists.
-    if (refused && run_.driver().faults_applied() > 0)
-      state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
+    if (refused && run_.driver().faults_applied() > 0) state.searches(now);
+    state.found = !refused;
   }
 }
 
@@ -435,7 +446,7 @@ void WireCommits::look(history::History& history, const CannotConnect& cannot_co
     const bool searches = (will_retry(state.error) && !state.cut_off) ||
                           (state.lookup && now - *state.lookup > kLate);
     if (!searches && !state.unreachable) continue;
-    state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
+    state.searches(now);
   }
 }
 

@@ -88,6 +88,7 @@ class WireCommits {
     std::set<std::string> topics;              // that it has written to or committed offsets for
     HiddenCommitWaits hidden;
     std::optional<Instant> lookup;  // since when its FindCoordinator has had no response
+    bool found = false;             // its last lookup has succeeded
 
     std::optional<Instant> member_at;  // its process's last join or heartbeat
     std::optional<Rejoined> rejoined;
@@ -99,12 +100,13 @@ class WireCommits {
 
     [[nodiscard]] bool is_cut_off() const { return cut_off && cut_off->length() > history::kStall; }
     void goes_on(Instant now);
+    void searches(Instant now);
     [[nodiscard]] std::optional<history::Period> withheld_until(Instant now) const;
     void ends_announcement(Instant now);
   };
 
   void hear_membership(NodeIndex client, const Message& request);
-  // Those that the FindCoordinator request is for. A group's must have shown that it may commit.
+  // Those that the FindCoordinator request is for. A group's is a member, or has committed.
   [[nodiscard]] std::vector<Committing*> seekers(NodeIndex client, const Message& request);
   void hear_lookup(NodeIndex client, const Message& request, const Message& response);
   [[nodiscard]] std::optional<PartitionRef> home_of(const history::Committer& who) const;

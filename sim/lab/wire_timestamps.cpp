@@ -383,6 +383,10 @@ void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transac
     }
   } else {
     wait.held = held(attempt, flow, wait.since);
+    const auto refused = refused_topics_.find({attempt.client->node, *attempt.topic});
+    if (refused != refused_topics_.end() && refused->second.period.to - wait.since > kLate)
+      backoffs_[{attempt.client->node.value(), attempt.partition}].push_back(
+          {{refused->second.period.from, attempt.sent}, refused->second.error, true});
   }
   ++flow.unanswered;
   flow.active = attempt.sent;
@@ -401,11 +405,7 @@ void WireTimestamps::ended(const Attempt& attempt) {
   Flow& flow = known->second;
   --flow.unanswered;
   flow.active = now;
-  // Such an error is about these records, and holds up no others.
-  const auto error = static_cast<protocol::ErrorCode>(attempt.error);
-  const bool invalid = error == protocol::ErrorCode::kMessageTooLarge ||
-                       error == protocol::ErrorCode::kInvalidRecord ||
-                       error == protocol::ErrorCode::kInvalidTimestamp;
+  const bool invalid = rejects_only_its_records(static_cast<protocol::ErrorCode>(attempt.error));
   if (attempt.acks == 0 || attempt.outcome == Attempt::Outcome::kAcked || invalid) {
     flow.ended = now;
     flow.acked = &attempt;
@@ -423,10 +423,24 @@ void WireTimestamps::ended(const Attempt& attempt) {
   }
 }
 
+void WireTimestamps::follow_refused_topics(NodeIndex client, const Message& response) {
+  if (!protocol::is<protocol::MetadataResponse>(response)) return;
+  const Instant now = run_.world().now();
+  for (const auto& topic : protocol::as<protocol::MetadataResponse>(response).topics) {
+    const bool fails = topic.error_code != protocol::ErrorCode::kNone;
+    if (!topic.name || (!fails && !refused_topics_.contains({client, *topic.name}))) continue;
+    run::Evidence::Backoff& last = refused_topics_[{client, *topic.name}];
+    if (!fails && !last.period.open) continue;
+    last.period = {last.period.open ? last.period.from : now, now, fails};
+    if (fails) last.error = topic.error_code;
+  }
+}
+
 void WireTimestamps::answered(NodeIndex client, const Message& response,
                               std::optional<Instant> late) {
   const Instant now = run_.world().now(), free = now + milliseconds(response.throttle_ms());
   follow_lookups(client, response, late);
+  follow_refused_topics(client, response);
   if (free > now) slowed_until_[client] = free;
   if (late || free > now) troubled(client, {late.value_or(now), free});
   const std::pair step{client, static_cast<protocol::ApiKey>(response.api_key())};

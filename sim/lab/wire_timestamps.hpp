@@ -33,6 +33,13 @@ constexpr Duration kLongestRetry = seconds(30);
   return attempt.restamped && !attempt.client->kafka_python;
 }
 
+// Such an error holds up no other records.
+[[nodiscard]] inline bool rejects_only_its_records(protocol::ErrorCode error) {
+  using enum protocol::ErrorCode;
+  return error == kMessageTooLarge || error == kRecordListTooLarge || error == kInvalidRecord ||
+         error == kInvalidTimestamp;
+}
+
 class WireTimestamps {
  public:
   // REQUIRES: the run outlives it.
@@ -163,6 +170,7 @@ class WireTimestamps {
   [[nodiscard]] bool was_free(const Attempt& attempt, Instant made, Instant until) const;
   [[nodiscard]] history::Period held(const Attempt& attempt, Flow& flow, Instant made) const;
   void troubled(NodeIndex client, history::Period period);
+  void follow_refused_topics(NodeIndex client, const Message& response);
   void follow_lookups(NodeIndex client, const Message& response, std::optional<Instant> late);
 
   const run::Run& run_;
@@ -179,6 +187,8 @@ class WireTimestamps {
   // The latest time in which a client's requests were late, throttled or refused.
   std::map<NodeIndex, history::Period> troubles_;
   std::map<std::pair<NodeIndex, protocol::ApiKey>, Instant> refused_since_;
+  // The latest time in which a client's Metadata requests for a topic failed; open while they do.
+  std::map<std::pair<NodeIndex, std::string>, run::Evidence::Backoff> refused_topics_;
   std::set<std::string> passing_on_;
   std::map<NodeIndex, std::map<std::uint64_t, Failure>> failures_;  // by place and content
   std::map<std::pair<NodeIndex, std::string>, Duration> queued_;

@@ -234,9 +234,10 @@ std::optional<history::Period> WireFeed::silent_since_failure(const Peer& peer,
   const history::Period since{writing.last, run_.world().now()};
   const auto goes_on = [&since](const auto& one) { return one.second.ended > since.from + kLate; };
   const auto waiter = partition.waiters.find(writing.writer);
-  if (!writing.unacked || !writing.is_steady() || peer.lines.empty() || partition.deleted ||
-      since.length() <= history::kStall || std::ranges::any_of(peer.written, goes_on) ||
-      waiter == partition.waiters.end() || waiter->second.waited_after(since.from + kLate))
+  if (!writing.unacked || rejects_only_its_records(writing.error) || !writing.is_steady() ||
+      peer.lines.empty() || partition.deleted || since.length() <= history::kStall ||
+      std::ranges::any_of(peer.written, goes_on) || waiter == partition.waiters.end() ||
+      waiter->second.waited_after(since.from + kLate))
     return std::nullopt;
   return since;
 }

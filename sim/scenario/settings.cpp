@@ -213,7 +213,12 @@ class Setter {
     const bool of_groups =
         name == "min.insync.replicas" && std::ranges::any_of(model_.clients, is_member) &&
         std::ranges::count(model_.topics, group::kOffsetsTopic, &Topic::name) == 0;
-    const bool shadowed = of_topic != nullptr && !of_groups && every_topic_sets(of_topic->name);
+    // Both internal topics inherit this one.
+    const bool of_syncs =
+        name == "log.flush.interval.messages" &&
+        (std::ranges::any_of(model_.clients, is_member) || has_transactions(model_));
+    const bool shadowed =
+        of_topic != nullptr && !of_groups && !of_syncs && every_topic_sets(of_topic->name);
     const bool changed = changed_;
     // With a kept budget the offsets topic has another min.insync.replicas.
     const bool unsure =

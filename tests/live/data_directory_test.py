@@ -93,6 +93,16 @@ def a_damaged_metadata_log_is_refused():
         check_kept(data, 1)
 
 
+def a_crash_may_leave_a_bad_last_batch_of_metadata():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        log = pathlib.Path(data, f'node-1/__cluster_metadata-0/{0:020}.log')
+        flip(log, log.stat().st_size - 2)
+        check_refused(data, 1, 'is damaged at byte')
+        pathlib.Path(data, 'node-1/.kafka_cleanshutdown').unlink()
+        check_kept(data, 1)
+
+
 def a_minority_of_metadata_logs_may_be_damaged():
     with tempfile.TemporaryDirectory() as data:
         fill(data, 3)
@@ -167,6 +177,7 @@ if __name__ == '__main__':
     sys.exit(main([more_brokers_than_before_are_refused, a_minority_of_controllers_may_be_empty,
                    fewer_brokers_than_before_get_a_warning, foreign_folders_are_not_deleted,
                    a_partition_may_be_a_symbolic_link, a_damaged_metadata_log_is_refused,
+                   a_crash_may_leave_a_bad_last_batch_of_metadata,
                    a_minority_of_metadata_logs_may_be_damaged,
                    a_replica_without_its_topic_id_is_not_deleted, recovery_says_what_it_removes,
                    meta_properties_may_be_saved_by_an_editor, options_without_effect_get_a_warning,

@@ -9,7 +9,7 @@ import time
 import labs
 from lab_commits_test import OFFSETS, TRANSACTIONS, begin, limited
 from lab_history_test import config, confluent_kafka, member, place, read
-from labs import Lab, has, says
+from labs import Lab, has, says, with_each
 from serving import PATIENCE_S, check, eventually
 
 WAIT_S = 5
@@ -61,14 +61,48 @@ def test_member_that_cannot_find_its_coordinator():
         lab.judge(heal='all')
 
 
-def test_lookup_without_a_response():
+@with_each(True, False)
+def test_lookup_without_a_response(has_committed):
     with Lab() as lab:
         app = lab.client('app')
         app.ask(1, 'OffsetFetch', 1, GroupId='billing', Topics=[])
+        if has_committed:
+            consumer = confluent_kafka.Consumer(config(lab, 'app', group_id='billing'))
+            eventually(lambda: commits(consumer, 0), 'a commit')
+            consumer.close()
         lab.fault({'latency': {'api': 'FindCoordinator', 'messages': 'response', 'by': '50s'}})
         app.send(1, 'FindCoordinator', 0, Key='billing')
         time.sleep(WAIT_S)
-        in_doubt(lab, OFFSETS, 'in doubt')
+        check(('in doubt' in limited(lab, OFFSETS, 2)['report']) == has_committed, 'the doubt')
+
+
+def test_the_time_between_two_brief_searches_is_not_in_doubt():
+    with Lab() as lab:
+        app = lab.client('app')
+        app.ask(1, 'Heartbeat', 0, GroupId='billing', GenerationId=1, MemberId='m')
+        for pause in WAIT_S, 0:
+            refuse(lab, 'FindCoordinator', 'COORDINATOR_NOT_AVAILABLE', count=1)
+            eventually(lambda: not app.ask(1, 'FindCoordinator', 0, Key='billing')['ErrorCode'],
+                       'the coordinator')
+            time.sleep(pause)
+        has(limited(lab, OFFSETS, WAIT_S - 1), as_expected=True)
+
+
+def test_a_rejected_record_and_an_abort_leave_no_doubt():
+    with Lab() as lab:
+        shop, bank = confluent_kafka.Producer(config(lab, 'shop')), begin(lab)
+        stream(shop, 1)
+        shop.flush(PATIENCE_S)
+        refuse(lab, 'Produce', 'MESSAGE_TOO_LARGE')
+        bank.begin_transaction()
+        for one in shop, bank:
+            one.produce('orders', 'goods')
+            with contextlib.suppress(confluent_kafka.KafkaException):
+                one.flush(PATIENCE_S)
+        bank.abort_transaction(PATIENCE_S)
+        time.sleep(WAIT_S + 2)
+        for count in TRANSACTIONS, 'seconds without acks':
+            has(limited(lab, count, WAIT_S), as_expected=True)
 
 
 def test_transaction_that_ends_with_a_fatal_error():
@@ -153,6 +187,19 @@ def test_one_old_timestamp_does_not_hide_the_time_in_a_queue():
         shop.flush(PATIENCE_S)
         has(limited(lab, 'longest write latency', '3s'), as_expected=False)
         has(limited(lab, 'longest write latency', '600s'), as_expected=True)
+
+
+def test_refused_metadata_is_the_cause_of_a_wait():
+    with Lab() as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', topic_metadata_refresh_interval_ms=300,
+                                               topic_metadata_propagation_max_ms=100))
+        shop.produce('orders', 'goods')
+        shop.flush(PATIENCE_S)
+        lab.fault({'error code': {'api': 'Metadata', 'error': 'UNKNOWN_TOPIC_OR_PARTITION'},
+                   'for': f'{WAIT_S}s'})
+        stream(shop, WAIT_S)
+        shop.flush(PATIENCE_S)
+        says(lab.judge()['report'], 'has not learned which broker to ask')
 
 
 if __name__ == '__main__':

@@ -302,6 +302,14 @@ class Remedies(Case):
                         {'assignment': [[3]], 'config': {MIN_ISR: 1}})
         self.assertEqual([one['remedy'] for one in wiped['explained_losses']], [[]])
 
+    def test_internal_topics_take_their_syncs_from_the_brokers(self):
+        result = run('--explain', topics=[{**TOPIC, 'config': {'flush.messages': 1}}],
+                     clients=[producer(rate='10/s'), member()], disk={'torn': False},
+                     faults=[{'at': '12s', 'for': '2s', 'power loss': 'brokers'}], duration='100s')
+        tried = result['loss_experiment']
+        self.assertEqual(tried['set'], ['broker:log.flush.interval.messages=1'])
+        self.assertEqual((tried['lost_before'] > 0, tried['lost_after']), (True, 0))
+
     def test_settings_that_help_only_together(self):
         topic = {'config': {MIN_ISR: 1, UNCLEAN: True}}
         both = f'topic:t:{UNCLEAN}=false', f'topic:t:{MIN_ISR}=2'
