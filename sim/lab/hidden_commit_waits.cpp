@@ -11,11 +11,11 @@ void HiddenCommitWaits::keep(history::Period period) {
 }
 
 // Commits that follow one another on a connection wait only while none of them succeeds.
-void HiddenCommitWaits::unanswered(Ledger::Line line, history::Period took) {
+void HiddenCommitWaits::unanswered(Line line, history::Period took) {
   keep({std::max(took.from, succeeded_[line]), took.to});
 }
 
-void HiddenCommitWaits::answered(Ledger::Line line, history::Period took,
+void HiddenCommitWaits::answered(Line line, history::Period took,
                                  const protocol::OffsetCommitResponse& response) {
   unanswered(line, took);
   for (const auto& topic : response.topics) {

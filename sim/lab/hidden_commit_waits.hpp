@@ -9,16 +9,16 @@
 
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "sim/history/waiter.hpp"
-#include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
 
 class HiddenCommitWaits {
  public:
-  void answered(Ledger::Line line, history::Period took,
-                const protocol::OffsetCommitResponse& response);
+  using Line = std::size_t;  // a connection, as the ledger numbers it
+
+  void answered(Line line, history::Period took, const protocol::OffsetCommitResponse& response);
   // A request has had no response.
-  void unanswered(Ledger::Line line, history::Period took);
+  void unanswered(Line line, history::Period took);
   // The member joins or has left, so its partitions may go to others.
   void end_refusals(bool by_rebalance);
   [[nodiscard]] std::vector<history::Period> periods() const;
@@ -30,7 +30,7 @@ class HiddenCommitWaits {
   };
   void keep(history::Period period);
 
-  std::map<Ledger::Line, Instant> succeeded_;
+  std::map<Line, Instant> succeeded_;
   std::map<std::tuple<std::string, Uuid, std::int32_t>, Refused> refused_;  // by partition
   std::vector<history::Period> over_;
 };

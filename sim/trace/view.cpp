@@ -113,7 +113,6 @@ struct View::Folder {
     LogView& one = log(n.partition);
     one.open = true;
     one.leading = false;
-    if (one.caught_up == Instant{0}) one.caught_up = self.time_;
     one.leader_epoch = LeaderEpoch(-1);
     one.isr = one.maximal_isr = ReplicaSet(0);
     one.cut(n.log_end);

@@ -54,9 +54,8 @@ class Figures(unittest.TestCase):
         self.assertEqual((sets[0][0], sets[-1][1]), ({'b1', 'b2', 'b3'}, {'b1', 'b4', 'b5'}))
         self.assertEqual([one[1] for one in sets[:-1]], [one[0] for one in sets[1:]])
         self.assertNotIn('did not keep up', str(changes))
-        lags = re.findall(r'behind \d+ records, ([\d.]+) s',
-                          self.dump('+6.5s', 'replicas', '--partition', 't-0'))
-        self.assertLess(max(map(float, lags)), 2)
+        self.assertRegex(self.dump('+6.5s', 'replicas', '--partition', 't-0'),
+                         r'behind \d+ records(?!,)')
 
     def test_a_member_that_resumes_shows_that_a_commit_was_lost(self):
         self.record(

@@ -160,8 +160,9 @@ void compare_with_leader(const trace::View& view, const trace::PartitionView& pa
     if (!lane.down) lane.fetched = last_fetch(view, leader.node, lane.node);
     const trace::LogView* log = partition.log(lane.node);
     if (lane.behind > 0 && log != nullptr) {
-      lane.lag = fmt::format("{}, {}", counted(lane.behind, "record"),
-                             how_long(view.time() - log->caught_up));
+      lane.lag = counted(lane.behind, "record");
+      // A new replica has never caught up.
+      if (log->caught_up > Instant{0}) lane.lag += ", " + how_long(view.time() - log->caught_up);
     }
   }
 }
