@@ -85,10 +85,11 @@ Result<std::vector<KafkaDirectory>> inspect_directories(const ClusterPlan& plan)
   }
   if (2 * empty <= voters.size()) return directories;
   if (!damage.empty()) {
-    return Error{fmt::format(
-        "{}, and {} of {} controllers have no sound metadata log, so topics could be deleted; "
-        "restore the log from a copy, or truncate the file there to give up all later metadata",
-        damage, empty, voters.size())};
+    return Error{
+        fmt::format("{}, and {} of {} controllers have no sound metadata log; restore it from a "
+                    "copy. If you truncate the file there instead, the next start deletes all "
+                    "topics that were created later, with their records",
+                    damage, empty, voters.size())};
   }
   const std::string& path =
       plan.nodes[static_cast<std::size_t>(used - directories.begin())].directory;

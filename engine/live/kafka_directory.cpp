@@ -219,10 +219,11 @@ Result<> check_topic_ids(const fs::path& directory) {
     if (log::decode_partition_metadata(content_of(directory / name / log::kPartitionMetadata)) ||
         !has_records(directory / name))
       continue;
-    return Error{
-        fmt::format("{} has records, but no readable partition.metadata, so the broker would "
-                    "delete it; copy that file from another replica, or move the folder away",
-                    printable(name))};
+    return Error{fmt::format(
+        "{} has records, but no readable partition.metadata, so the broker would delete it; copy "
+        "that file from another replica or partition of the topic. Without the folder the broker "
+        "may lead with an empty log, and the other replicas then drop their records",
+        printable(name))};
   }
   return Ok{};
 }

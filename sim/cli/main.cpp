@@ -118,6 +118,7 @@ void add_serve(CLI::App& app, Verbs& verbs) {
       *serve
            .add_option("--config", verbs.serve.configs,
                        "Run one node from a server.properties file; may be repeated")
+           ->each(warn_if_empty("warning: --config is empty, so it is ignored"))
            ->allow_extra_args(false);
   serve.add_flag("--env", verbs.serve.environment,
                  "Run one node from the KAFKA_... variables of Kafka's container image");

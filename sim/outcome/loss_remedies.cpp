@@ -248,6 +248,13 @@ void add_remedies(Outcome& outcome, const Run& run) {
                               : remedy->complete ? "to prevent it"
                                                  : "to reduce it",
                               changes_text(loss.remedy));
+    const bool needs_all = remedy->settings.min_isr > now.min_isr &&
+                           remedy->settings.min_isr == cut->judgement.facts->replication_factor;
+    if ((needs_all || !remedy->complete) && lost_unsynced(*partition, *cut)) {
+      loss.advice +=
+          fmt::format("; or to prevent it: {}, which syncs every append",
+                      changes_text({sync_each_append(run.plan().model, partition->promise.name)}));
+    }
   }
 }
 

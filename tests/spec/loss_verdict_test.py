@@ -322,7 +322,11 @@ class Remedies(Case):
     def test_min_isr_must_exceed_the_replicas_that_fail(self):
         faults = [{'at': '5s', 'for': '40s', 'stop': 'broker(3)'},
                   {'at': '20s', 'for': '5s', 'power loss': ['broker(1)', 'broker(2)']}]
-        self.needs(faults, {'config': {MIN_ISR: 1}}, f'topic:t:{MIN_ISR}=3')
+        topic = {'config': {MIN_ISR: 1}}
+        loss = self.needs(faults, topic, f'topic:t:{MIN_ISR}=3')
+        self.assertIn('; or to prevent it: flush.messages=1', loss['advice'])
+        synced = outcome(faults, topic, options=['--set', 'flush.messages=1'])
+        self.assertEqual(synced['counts']['lost'], 0)
 
     def test_min_isr_does_not_hold_back_acks_1(self):
         faults = [{'at': '1s', 'for': '40s', 'stop': 'broker(2)'},
