@@ -23,7 +23,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
  public:
   [[nodiscard]] Property property() const override { return kNoPollSkip; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PositionReset, note::Delivered>();
+    return NoteSet::of<note::PositionReset, note::SegmentCompacted, note::Delivered>();
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
@@ -33,9 +33,21 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
         first_reads_.push_back({at, read->partition, reset.mapped(), read->base});
       return;
     }
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
+      return compacted_.push_back(compacted->partition);
     const auto& reset = note.get<note::PositionReset>();
     jumps_[{at.node, reset.partition}].push_back(reset.to);
     unread_resets_[{at.node, reset.partition}] = reset.to;
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings&) override {
+    for (const PartitionRef ref : std::exchange(compacted_, {})) {
+      for (const Reader& reader : state.find(ref)->readers) {
+        const workload::Application* application = world.application(reader.node);
+        if (const workload::History* history = application ? application->history() : nullptr)
+          compactions_[{reader.node, ref}].try_emplace(history->polls().size(), at.time);
+      }
+    }
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -62,7 +74,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     const ClusterState& state;
     NodeIndex node;
     PartitionRef ref;
-    Instant time;
+    Instant time;  // what compaction had removed by then was not there
     std::uint64_t event;
     Findings& findings;
   };
@@ -90,10 +102,12 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     findings.checked(kNoPollSkip, history.polls().size());
     findings.checked(kMonotonicPoll, history.polls().size());
     std::vector<Place> places(history.partitions().size());
+    std::size_t number = 0;
     for (const workload::PollOp& poll : history.polls()) {
       Place& place = places[poll.partition];
       const PartitionRef ref = history.partitions()[poll.partition];
-      const Reading reading{state, node, ref, poll.at, moment.event, findings};
+      const Reading reading{state,        node,    ref, latest_time(node, ref, number++),
+                            moment.event, findings};
       if (place.begun && !poll.anew && poll.from != place.next &&
           !nothing_between(reading, place.next, poll.from) && !jumped(reading, poll.from, place)) {
         tell_jump(ref, place, poll, moment, node, findings);
@@ -102,6 +116,14 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       place.next = poll.next;
       place.poll = poll.poll;
     }
+  }
+  // Just before the next compaction. The poll's own time is by the consumer's clock, which may
+  // drift.
+  [[nodiscard]] Instant latest_time(NodeIndex node, PartitionRef ref, std::size_t poll) const {
+    const auto times = compactions_.find({node, ref});
+    if (times == compactions_.end()) return CompactedRecords::kEver;
+    const auto next = times->second.upper_bound(poll);
+    return next == times->second.end() ? CompactedRecords::kEver : Instant{next->second.ns - 1};
   }
   // Whether nothing between was for this consumer: it is markers and aborted records, or excused.
   static bool nothing_between(const Reading& r, Offset from, Offset to) {
@@ -212,6 +234,9 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   std::map<std::pair<NodeIndex, PartitionRef>, Jumps> jumps_;
   std::map<std::pair<NodeIndex, PartitionRef>, Offset> unread_resets_;
   ChunkedVector<FirstRead, 32> first_reads_;
+  std::vector<PartitionRef> compacted_;  // in this event
+  // When a partition was first compacted while a consumer's history had so many polls.
+  std::map<std::pair<NodeIndex, PartitionRef>, std::map<std::size_t, Instant>> compactions_;
 };
 
 }  // namespace

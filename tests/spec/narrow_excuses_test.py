@@ -63,6 +63,14 @@ class Compaction(unittest.TestCase):
                     self.assertEqual(result['records']['consumers'][0]['compacted'], 1)
                     self.assertEqual(self.case(reader, 300, faults=faults)['verdict'], 'pass')
 
+    def test_a_consumers_slow_clock_does_not_make_a_compaction_late(self):
+        drift = {'target': 'client(consumer-1)', 'drift': '-400000ppm'}
+        result = self.case({'consumer': {'assign': 't'}}, 3, faults=[
+            {'at': '1s', 'clock drift': drift},
+            {'at': '20s', 'for': '10s', 'pause': 'client(consumer-1)'}])
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertGreater(result['properties']['K7']['excused'], 0)
+
     def test_a_later_compaction_does_not_excuse_a_skip(self):
         overwriter = producer(name='late', start='25s', rate='1000/s', records=5000,
                               keys={'uniform': [0, 300]})
