@@ -88,13 +88,15 @@ def test_compacted_inputs_need_no_output_but_their_key_does(case):
         says(result['reasons'], reason)
 
 
-@with_each((None, False, 'inconclusive', 'compaction of orders'), ('v', False, 'pass', 'no output'),
-           (None, True, 'pass', 'no output'))
+@with_each((None, False, True, 'inconclusive', 'compaction of orders'),
+           (None, False, False, 'pass', 'no output'), ('v', False, False, 'pass', 'no output'),
+           (None, True, False, 'pass', 'no output'))
 def test_a_deleted_key_may_be_gone_before_the_worker_starts(case):
-    last, read, verdict, reason = case
+    last, read, gone, verdict, reason = case
     with Lab(*TOPICS, '--set', 'log.cleaner.backoff.ms=100') as lab:
         lab.fault({'change config': {'topic': 'orders', 'config': {
-            'cleanup.policy': 'compact', 'segment.ms': 100, 'min.cleanable.dirty.ratio': 0.01}}})
+            'cleanup.policy': 'compact', 'segment.ms': 100, 'min.cleanable.dirty.ratio': 0.01,
+            'delete.retention.ms': 0 if gone else 86_400_000}}})
         shop = lab.client()
         for value in 'v', last:
             shop.produce([('a', value)])
@@ -103,8 +105,8 @@ def test_a_deleted_key_may_be_gone_before_the_worker_starts(case):
             for topic in 'orders', 'invoices':
                 shop.produce([('z', 'v')], topic=topic)
             time.sleep(0.15)
-            return shop.fetch(0)['Records'][:8] != bytes(8)
-        eventually(compacted, 'offset 0 is removed')
+            return int.from_bytes(shop.fetch(0)['Records'][:8]) > gone
+        eventually(compacted, 'the value is removed, and the tombstone if it is to be gone')
         shop.fetch(1)
         if not read:
             lab.client('late').fetch(2)

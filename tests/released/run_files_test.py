@@ -14,6 +14,8 @@ from samples import SKIPPED, VIEWER, missing_values, run, unpack, versions
 
 
 TIME = re.compile(r'(?<![\w.])(\d+\.\d{3,6}(?![\w.])|\d+(?:\.\d+)?(?= [mu]?s\b))')
+# Released versions added the events of one more time bin to a rate.
+CORRECTED = {('format-2', '4000', 'metrics'): {'668/s': '667/s', '+668/s': '+667/s'}}
 
 
 def cut_forms(time):
@@ -47,14 +49,16 @@ class RunFiles(unittest.TestCase):
                     path = unpack(file, folder) if file.suffix == '.gz' else file
                     told = json.loads((version / 'contents' / f'{name}.json').read_text())
                     columns = {table: rows['columns'] for table, rows in told['rows'].items()}
-                    self.compare(told, contents.of_run_file(path, folder, columns), path)
+                    self.compare(told, contents.of_run_file(path, folder, columns), path, name)
 
-    def compare(self, old, new, path):
+    def compare(self, old, new, path, name):
         for part in ('info', 'show', 'rows'):
             self.assertEqual(missing_values(old[part], new[part]), [], part)
         for at, panels in old['panels'].items():
             for panel, facts in panels.items():
                 dump = run(path, '--at', at, '--dump', panel, program=VIEWER)
+                right = CORRECTED.get((name, at, panel), {})
+                facts = {right.get(fact, fact): count for fact, count in facts.items()}
                 self.assertEqual(lost_facts(facts, dump), [], f'{panel} at event {at}')
 
 

@@ -62,11 +62,12 @@ class BlockedTransactions(Case):
 
 
 class Inputs(Case):
-    def copied(self, config, source, copy, *faults, limit='inputs lost', out=None, auditor=AUDITOR):
+    def copied(self, config, source, copy, *faults, limit='inputs lost', most=0, out=None,
+               auditor=AUDITOR):
         return run(cluster=CLEANING, duration='150s', faults=list(faults),
                    topics=[{'name': 'in', 'config': config}, {'name': 'out', 'config': out or {}}],
                    clients=[producer('in', **source), copier(**copy), auditor],
-                   expect={'at most': {limit: 0}})
+                   expect={'at most': {limit: most}})
 
     def away(self, config):
         """The copier leaves after 20 of 60 inputs."""
@@ -78,14 +79,18 @@ class Inputs(Case):
         self.assertEqual((counts['inputs lost'], counts['inputs pending']), (40, 0))
         self.assertTrue(self.away({})['as_expected'])
 
-    def test_they_are_in_doubt_if_compaction_came_first(self):
+    def test_only_those_that_compaction_removed_first_are_in_doubt(self):
         config = {**COMPACT, 'cleanup.policy': 'compact,delete', 'retention.ms': 20_000,
                   'segment.bytes': 1000}
-        source = {'rate': '2/s', 'keys': DISTINCT}
         leave = {'at': '10s', 'leave': 'client(copier-1)', 'for': '80s'}
-        result = self.copied(config, source, {}, leave)
+        counts = self.copied(config, {'rate': '2/s', 'keys': DISTINCT}, {}, leave)['counts']
+        self.assertGreater(counts['skipped'], 100)
+        self.assertEqual(counts['inputs lost'], counts['skipped'])
+        source = {'rate': '2/s', 'keys': {'uniform': [0, 20]}}
+        result = self.copied(config, source, {}, leave, most=60)
         self.assertEqual(result['verdict'], 'inconclusive')
-        self.assertIn(f"{result['counts']['skipped']} more are in doubt", result['reasons'][0])
+        removed = result['counts']['skipped'] - result['counts']['inputs lost']
+        self.assertIn(f'{removed} more are in doubt', result['reasons'][0])
         self.assertTrue(self.copied(config, source, {})['as_expected'])
 
     def test_one_that_was_read_and_then_passed_by_a_reset_is_lost(self):

@@ -1,5 +1,6 @@
 #include "sim/checkers/compacted_records.hpp"
 
+#include <algorithm>
 #include <catch2/catch_test_macros.hpp>
 #include <optional>
 

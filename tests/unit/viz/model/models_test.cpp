@@ -38,6 +38,7 @@ trace::View after_failover() {
     trace::LogView& out = view.log(node, kOrders0);
     out.open = node != 0;
     out.high_watermark = Offset(hw);
+    out.caught_up = Instant{20'000'000};
     out.log_end = out.synced_end = Offset(end);
     return out;
   };
@@ -100,13 +101,13 @@ TEST_CASE("replica lanes tell committed, uncommitted and diverging records apart
         "b2     leader          start 0  HW 10  LEO 15  on disk below 15\n"
         "         epoch 0    [0, 10)  committed\n"
         "         epoch 1    [10, 15)  uncommitted\n"
-        "b1     down            start 0  HW 8  LEO 12  on disk below 12  behind 3 records, 80 ms  "
+        "b1     down            start 0  HW 8  LEO 12  on disk below 12  behind 3 records, 60 ms  "
         "HW behind "
         "2 records\n"
         "         epoch 0    [0, 8)  committed\n"
         "         epoch 0    [8, 10)  uncommitted\n"
         "         epoch 0    [10, 12)  to be truncated\n"
-        "b3     in sync         start 0  HW 10  LEO 13  on disk below 13  behind 2 records, 80 ms  "
+        "b3     in sync         start 0  HW 10  LEO 13  on disk below 13  behind 2 records, 60 ms  "
         "fetched "
         "12 ms ago\n"
         "         epoch 0    [0, 10)  committed\n"
