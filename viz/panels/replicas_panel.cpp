@@ -88,7 +88,7 @@ void draw_lane_text(Ui& ui, const Rect& left, Rect right, const ReplicaLane& lan
           ? fmt::format("{} {}", lane.unsynced, lane.powerless ? "may be lost" : "not on disk yet")
           : "";
   const std::string both = lag + (lag.empty() || disk.empty() ? "" : "; ") + disk;
-  const std::string& first = lane.behind > 0 || disk.empty() ? lag : disk;
+  const std::string& first = (lane.behind > 0 && !lane.powerless) || disk.empty() ? lag : disk;
   const std::string brief = lane.behind > 0 ? fmt::format("behind {}", lane.behind) : lag;
   ui.text(right, ui.brush.fitting({both, first, brief, ""}, right.width(), fonts.small),
           lane.behind > 0 ? colour::kOrange : colour::kFaint, Align::kLeft, fonts.small);
