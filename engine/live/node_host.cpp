@@ -177,6 +177,12 @@ void NodeHost::file(FileOp& effect) {
         fmt::format("deleting {}: the metadata does not assign this replica to this broker",
                     printable(effect.path)));
   }
+  if (effect.kind == FileOpKind::kRename && effect.to.ends_with("-stray")) {
+    log_.limited(Level::kWarning, name_,
+                 fmt::format("the metadata does not assign {} to this broker; it is kept as {}, "
+                             "and no broker reads or deletes that",
+                             printable(effect.path), printable(effect.to)));
+  }
   disk_->submit(std::move(effect));
 }
 

@@ -158,7 +158,7 @@ void Log::close(StepContext& ctx) {
   state_ = State::kClosing;
 }
 
-void Log::erase(StepContext& ctx, Duration delay) {
+void Log::erase(StepContext& ctx, std::optional<Duration> delay) {
   const bool has_files = state_ != State::kClosed && state_ != State::kFailed;
   stop_compaction(ctx);
   readers_.end_all(events_);
@@ -170,7 +170,8 @@ void Log::erase(StepContext& ctx, Duration delay) {
   for (std::size_t i = 0; has_files && i < segments_.size(); ++i) {
     close_file(ctx, tolerant, segments_[i].file);
   }
-  doomed_path_.put(doomed_path(identity_.directory, to_string(ctx.random().uuid())));
+  doomed_path_.put(doomed_path(identity_.directory, to_string(ctx.random().uuid()),
+                               delay ? kEraseSuffix : kStraySuffix));
   FileOp rename;
   rename.kind = FileOpKind::kRename;
   rename.cookie = tolerant;
@@ -179,11 +180,11 @@ void Log::erase(StepContext& ctx, Duration delay) {
   ctx.issue(std::move(rename));
   FileOp sync;
   sync.kind = FileOpKind::kSyncDir;
-  sync.cookie = tolerant;
+  sync.cookie = delay ? tolerant : cookie_of(identity_.slot, What::kErased);
   sync.path = parent_of(identity_.directory);
   ctx.issue(std::move(sync));
   ctx.note(note::ReplicaDeleted{identity_.partition});
-  ctx.arm(delay, cookie_of(identity_.slot, What::kEraseTimer));
+  if (delay) ctx.arm(*delay, cookie_of(identity_.slot, What::kEraseTimer));
   segments_ = {};
   tail_.reset(log_end_, 0);
   state_ = State::kErasing;

@@ -76,10 +76,10 @@ class Log {
   // Writes indexes and the producer snapshot, syncs and closes all files; ends in Closed. Pending
   // reads end as stale. REQUIRES: ready().
   void close(StepContext& ctx);
-  // Removes the directory: renamed to "<name>.<uuid>-delete" at once, removed after
-  // the delay; ends in Erased, or in Failed when it keeps its name. Emits the note
-  // ReplicaDeleted.
-  void erase(StepContext& ctx, Duration delay);
+  // Removes the directory: renamed to "<name>.<uuid>-delete" at once, removed after the delay.
+  // Without a delay it is a stray: renamed to "<name>.<uuid>-stray", and kept. Ends in Erased, or
+  // in Failed when it keeps its name. Emits the note ReplicaDeleted.
+  void erase(StepContext& ctx, std::optional<Duration> delay);
 
   void on_io(StepContext& ctx, const IoDone& done);
   void on_timer(StepContext& ctx, Cookie cookie);

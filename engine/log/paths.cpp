@@ -56,12 +56,13 @@ std::optional<SwapName> parse_swap_name(std::string_view name) {
   return SwapName{first->base, second->base};
 }
 
-std::string doomed_path(std::string_view directory, std::string_view unique) {
+std::string doomed_path(std::string_view directory, std::string_view unique,
+                        std::string_view suffix) {
   const std::size_t slash = directory.rfind('/');
   const std::string_view name = directory.substr(slash == std::string_view::npos ? 0 : slash + 1);
   const std::string_view topic = name.substr(0, name.rfind('-'));
   std::string rest(name.substr(topic.size()));
-  rest.append(".").append(unique).append(kEraseSuffix);
+  rest.append(".").append(unique).append(suffix);
   ENSURE(rest.size() < kFileNameBytesMax);
   std::string path(directory.substr(0, directory.size() - name.size()));
   return path.append(topic.substr(0, kFileNameBytesMax - rest.size())).append(rest);

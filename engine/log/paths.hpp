@@ -20,7 +20,7 @@ inline constexpr std::string_view kTemporarySuffix = ".tmp";
 // Of a segment that compaction is writing.
 inline constexpr std::string_view kCleanedSuffix = ".log.cleaned";
 // Of the directory of a replica that is being erased.
-inline constexpr std::string_view kEraseSuffix = "-delete";
+inline constexpr std::string_view kEraseSuffix = "-delete", kStraySuffix = "-stray";
 inline constexpr std::string_view kEpochCheckpoint = "leader-epoch-checkpoint";
 inline constexpr std::string_view kPartitionMetadata = "partition.metadata";
 
@@ -52,7 +52,8 @@ struct SwapName {
 
 // "data/orders-0" => "data/orders-0.<unique>-delete", as Kafka names it. The topic is cut where the
 // name would be longer than a file system takes; `unique` keeps such names apart.
-[[nodiscard]] std::string doomed_path(std::string_view directory, std::string_view unique);
+[[nodiscard]] std::string doomed_path(std::string_view directory, std::string_view unique,
+                                      std::string_view suffix = kEraseSuffix);
 
 // "orders-0" => topic and partition; empty when it is no name of a partition directory.
 [[nodiscard]] std::optional<TopicPartition> parse_partition_directory(std::string_view name);

@@ -81,7 +81,7 @@ class Manager {
   // The controller, present or former, that has not answered its AlterPartition request.
   [[nodiscard]] std::optional<NodeId> asked_controller() const;
   // Committed metadata moved on to `image`; `delta` names what changed. The first image after start
-  // is taken as a whole: replicas on disk that it does not place here are stray and are deleted.
+  // is taken as a whole: replicas on disk that it does not place here are stray and are renamed.
   void apply_metadata(rpc::Port& port, const std::shared_ptr<const metadata::Image>& image,
                       const metadata::Delta& delta);
 

@@ -39,7 +39,7 @@ void Manager::State::apply_first(Env& env) {
       stray.push_back(slot);
     }
   }
-  for (const Slot slot : stray) remove(env, slot);
+  for (const Slot slot : stray) remove(env, slot, Removal::kKeepAsStray);
   for (const auto& [id, topic] : image->topics()) {
     for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
       place(env, {id, PartitionIndex(static_cast<std::int32_t>(i))}, *topic->partitions[i]);
@@ -122,9 +122,9 @@ void Manager::State::place(Env& env, const metadata::Topic& topic, PartitionRef 
   }
 }
 
-void Manager::State::remove(Env& env, Slot slot) {
+void Manager::State::remove(Env& env, Slot slot, Removal how) {
   const bool was_compacting = replicas.get(slot).log().compacting();
-  storage.erase(env, slot);
+  storage.erase(env, slot, how);
   produces.on_removed(env, slot);
   fetches.on_removed(env, slot);
   offsets.on_removed(env, slot);

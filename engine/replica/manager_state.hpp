@@ -50,7 +50,7 @@ struct Manager::State {
   void place(Env& env, PartitionRef ref, const metadata::Partition& placement);
   void place(Env& env, const metadata::Topic& topic, PartitionRef ref,
              const metadata::Partition& placement);
-  void remove(Env& env, Slot slot);
+  void remove(Env& env, Slot slot, Removal how = Removal::kDelete);
   void apply_broker_configs();
   void apply_topic_configs(Env& env, const metadata::Delta& delta);
 

@@ -75,7 +75,7 @@ void Storage::open(Env& env, const log::FoundPartition& found, bool clean) {
   // Without its topic's id nobody can tell whose log it is; a crash while it was made left it so.
   if (!found.topic || env.replicas.find(ref)) {
     env.replicas.skip_slot();
-    bury(env, std::move(log));
+    bury(env, std::move(log), found.topic ? Removal::kKeepAsStray : Removal::kDelete);
     return;
   }
   auto topic = std::make_shared<TopicInfo>();
@@ -183,10 +183,10 @@ void Storage::create(Env& env, const TopicInfoRef& topic, PartitionIndex index) 
   env.replicas.touch(slot).log().create(env.port.step, Offset(0));
 }
 
-void Storage::erase(Env& env, Slot slot) {
+void Storage::erase(Env& env, Slot slot, Removal how) {
   log::Log log = std::move(env.replicas.touch(slot).log());
   env.replicas.remove(slot);
-  bury(env, std::move(log));
+  bury(env, std::move(log), how);
   for (CheckpointText& text : texts_) text.erase(slot);
 }
 
@@ -199,13 +199,14 @@ bool Storage::old_lines_of(const TopicPartition& name) const {
   return false;
 }
 
-void Storage::bury(Env& env, log::Log log) {
+void Storage::bury(Env& env, log::Log log, Removal how) {
   erased_ = true;
   const Slot slot = log.identity().slot;
   auto [at, added] = graves_.emplace(slot, std::move(log));
   ENSURE(added);
   // As in Kafka, the topic's own file.delete.delay.ms applies only to segments.
-  at->second.erase(env.port.step, milliseconds(env.setup.topic_defaults.file_delete_delay_ms));
+  const Duration delay = milliseconds(env.setup.topic_defaults.file_delete_delay_ms);
+  at->second.erase(env.port.step, how == Removal::kDelete ? std::optional(delay) : std::nullopt);
 }
 
 bool Storage::on_grave_io(Env& env, const IoDone& done) {

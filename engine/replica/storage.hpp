@@ -19,6 +19,8 @@
 
 namespace logarium::replica {
 
+enum class Removal : std::uint8_t { kDelete, kKeepAsStray };
+
 class Storage {
  public:
   // ---- events for the manager
@@ -47,7 +49,7 @@ class Storage {
   // Makes an empty replica of the partition.
   void create(Env& env, const TopicInfoRef& topic, PartitionIndex index);
   // Takes the replica out of the replicas and erases its files.
-  void erase(Env& env, Slot slot);
+  void erase(Env& env, Slot slot, Removal how);
 
   // What the next checkpoints have to look at.
   void mark_high_watermark(Slot slot) { mark(slot, kHighWatermark); }
@@ -83,7 +85,7 @@ class Storage {
   void drain(Env& env);
   void loaded(Env& env, const log::DirectoryLoaded& found);
   void open(Env& env, const log::FoundPartition& found, bool clean);
-  void bury(Env& env, log::Log log);
+  void bury(Env& env, log::Log log, Removal how);
   void opened();
   void forget_beyond(Env& env, Slot slot, Offset end);
   [[nodiscard]] std::optional<Offset> saved(const Env& env, log::Checkpoint kind, Slot slot) const;

@@ -165,6 +165,23 @@ def a_recording_must_not_land_in_a_nodes_directory():
         check(code == 4 and 'is inside the data directory' in said, f'{code}: {said}')
 
 
+def a_replica_that_the_metadata_lacks_is_kept_as_a_stray():
+    with tempfile.TemporaryDirectory() as data:
+        fill(data, 1)
+        node = pathlib.Path(data, 'node-1')
+        named = (node / 't-0/partition.metadata').read_text()
+        (node / 't-0/partition.metadata').write_text(f'version: 0\ntopic_id: {"B" * 21}A')
+        for warned in True, False:
+            with Server(*options(data, 1), '--set', 'log.segment.delete.delay.ms=0') as server:
+                client(server.await_ready(), 'consume', 't', '--from-beginning', '--exit-at-end')
+                check(server.stop() == 0, 'exit code')
+                check(('it is kept as t-0.' in server.log_text()) == warned, server.log_text())
+        (stray,) = node.glob('t-0.*-stray')
+        shutil.rmtree(node / 't-0')
+        (stray.rename(node / 't-0') / 'partition.metadata').write_text(named)
+        check_kept(data, 1)
+
+
 def a_partition_may_be_a_symbolic_link():
     with tempfile.TemporaryDirectory() as data:
         fill(data, 1)
@@ -181,4 +198,5 @@ if __name__ == '__main__':
                    a_minority_of_metadata_logs_may_be_damaged,
                    a_replica_without_its_topic_id_is_not_deleted, recovery_says_what_it_removes,
                    meta_properties_may_be_saved_by_an_editor, options_without_effect_get_a_warning,
-                   a_recording_must_not_land_in_a_nodes_directory]))
+                   a_recording_must_not_land_in_a_nodes_directory,
+                   a_replica_that_the_metadata_lacks_is_kept_as_a_stray]))
