@@ -93,8 +93,13 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
     return {};
   }
   std::vector<explore::Variant> out;
+  const auto changes = [&verb](const explore::Variant& one) {
+    return with_settings(one.model, verb.settings).ok();
+  };
+  const auto same = std::ranges::any_of(scenarios, changes) ? scenario::SameValue::kFine
+                                                            : scenario::SameValue::kRefused;
   for (const explore::Variant& scenario : scenarios) {
-    const Result<scenario::Model> base = with_settings(scenario.model, verb.settings);
+    const Result<scenario::Model> base = with_settings(scenario.model, verb.settings, same);
     if (!base) {
       complain("compare: --set " + base.error().message);
       return {};
@@ -109,8 +114,9 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       }
       // `run` refuses settings that are all in force already.
       if (!with_settings(base.value(), settings)) settings.clear();
-      const std::string path =
-          shell_word(scenario.path) + set_arguments(verb.settings) + set_arguments(settings);
+      const std::string path = shell_word(scenario.path) +
+                               (changes(scenario) ? set_arguments(verb.settings) : "") +
+                               set_arguments(settings);
       out.push_back({scenario.name, path, std::move(model).value(), choice});
     }
     std::vector<std::string> all = verb.settings;
@@ -127,6 +133,16 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
   std::vector<const scenario::Model*> models;
   for (const explore::Variant& variant : out) models.push_back(&variant.model);
   print_notices("compare", models);
+  return out;
+}
+
+// Without those that --vary replaces.
+std::vector<std::string> common_settings(const CompareVerb& verb) {
+  std::vector<std::string> out = verb.settings;
+  for (const std::string& text : verb.vary) {
+    const std::string start = parse_varied(text).value().name + '=';
+    std::erase_if(out, [&start](const std::string& one) { return one.starts_with(start); });
+  }
   return out;
 }
 
@@ -191,7 +207,8 @@ ExitCode compare(const CompareVerb& verb) {
   };
   const Interrupt interrupt;
   options.stop = [] { return Interrupt::asked(); };
-  const explore::Comparison comparison = explore::compare(variants, options);
+  explore::Comparison comparison = explore::compare(variants, options);
+  comparison.common_settings = common_settings(verb);
   progress.end(so_far);
   if (!comparison.complete) complain("compare: cannot start worker processes");
   if (verb.format == Format::kCsv) std::fputs(unexpected_text(comparison).c_str(), stderr);

@@ -7,6 +7,7 @@
 #include "engine/base/digest.hpp"
 #include "engine/base/ensure.hpp"
 #include "sim/explore/pool.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/sample_resolution.hpp"
 
@@ -20,6 +21,21 @@ bool is_measured(const SeedResult& run, const std::string& count) {
   return records != run.counts.end() && records->second > 0;
 }
 
+unsigned absent_clients(const scenario::Model& model) {
+  using scenario::ClientKind;
+  using scenario::Count;
+  if (model.sites != nullptr) return 0;
+  unsigned absent =
+      Count::kOfConsumers | Count::kOfProducers | Count::kOfCopiers | Count::kOfTransactions;
+  for (const scenario::Client& client : model.clients) {
+    if (client.kind != ClientKind::kProducer) absent &= ~Count::kOfConsumers;
+    if (client.kind != ClientKind::kConsumer) absent &= ~Count::kOfProducers;
+    if (client.kind == ClientKind::kCopier) absent &= ~Count::kOfCopiers;
+    if (scenario::is_transactional(client)) absent &= ~Count::kOfTransactions;
+  }
+  return absent;
+}
+
 // What one variant has shown so far.
 class Gathered {
  public:
@@ -28,6 +44,7 @@ class Gathered {
     out_.path = variant.path;
     out_.story = variant.model.story;
     out_.settings = variant.settings;
+    out_.absent_clients = absent_clients(variant.model);
     out_.sample = variant.model.sample;
     if (out_.sample > 1) out_.spacing = scenario::resolution_of(variant.model).spacing;
   }
@@ -48,6 +65,7 @@ class Gathered {
     events.add(one.digest);
     digests_ += events.value();
     counts.add(one.seed);
+    counts.add(static_cast<std::uint64_t>(one.verdict));
     for (const auto& [name, count] : one.counts) counts.add(count);
     digests_of_counts_ += counts.value();
     all_ended_ = all_ended_ && one.events > 0;

@@ -36,7 +36,8 @@ struct VariantResult {
   std::vector<std::pair<std::string, std::string>> settings;
   std::int64_t sample = 1;  // one record in so many was simulated
   Duration spacing;         // if sampled: between two records of the partition that gets the fewest
-  bool may_miss_loss = false;  // in some seed
+  bool may_miss_loss = false;   // in some seed
+  unsigned absent_clients = 0;  // traits of scenario::Count, such as kOfConsumers
   std::uint64_t pass = 0, fail = 0, inconclusive = 0, as_expected = 0;
   std::map<std::string, Spread> counts;
   // No run measured them, so they are 0, such as latencies without a record.
@@ -59,6 +60,7 @@ struct Comparison {
   bool complete = false;                // false when the system refused worker processes
   // After an interruption: how many seeds were wanted; `seeds` are those that were done by then.
   std::optional<std::uint64_t> interrupted;
+  std::vector<std::string> common_settings;  // "acks=1": they override all scenarios
   // Whether the variants differ in the count.
   [[nodiscard]] bool differs(std::string_view count) const;
   // Whether any of them is.

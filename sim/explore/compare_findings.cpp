@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "engine/base/time.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::explore {
@@ -233,6 +234,48 @@ std::vector<std::size_t> without_acks(const Comparison& comparison) {
   return out;
 }
 
+// The variants whose value of the count says something. A lower bound does so if it is above the
+// best value.
+std::vector<std::size_t> measured_in(const Comparison& comparison, const FeltCount& felt) {
+  std::vector<std::size_t> bounds;
+  if (felt.needs_acks) bounds = without_acks(comparison);
+  if (felt.count == "rto") bounds = variants_with(comparison, "not recovered");
+  if (felt.count == "not stored") bounds = variants_with(comparison, "possibly not stored");
+  const scenario::Count* count = scenario::find_count(felt.count);
+  std::vector<std::size_t> exact;
+  for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
+    const VariantResult& one = comparison.variants[i];
+    const bool has_clients =
+        count == nullptr || !count->has(one.absent_clients) || one.spread(felt.count).greatest > 0;
+    if (one.measures(felt.count) && has_clients && std::ranges::count(bounds, i) == 0)
+      exact.push_back(i);
+  }
+  std::vector<std::size_t> out = exact;
+  for (const std::size_t i : felt.needs_acks ? bounds : std::vector<std::size_t>()) {
+    const Spread own = comparison.variants[i].spread(felt.count);
+    const auto is_better = [&](std::size_t other) {
+      const Spread spread = comparison.variants[other].spread(felt.count);
+      return own.median >= spread.median && is_above(own.greatest, spread.greatest);
+    };
+    if (comparison.variants[i].spread("acked").greatest > 0 &&
+        std::ranges::any_of(exact, is_better))
+      out.push_back(i);
+  }
+  std::ranges::sort(out);
+  return out;
+}
+
+// A median of records hides a harm that few seeds show.
+std::string narrow_by_worst_runs(const FeltCount& felt, const std::vector<std::int64_t>& worsts,
+                                 Ranked& ranked) {
+  if (felt.kind != FeltCount::Kind::kRecords) return {};
+  const Ranked rare = rank(worsts, ranked.bests);
+  ranked.bests = rare.bests;
+  if (!is_above(rare.best, ranked.best)) return {};
+  return fmt::format(" in the median and {} in the worst run",
+                     range_words(felt, worsts, rare.bests));
+}
+
 }  // namespace
 
 std::string short_name(const Comparison& comparison, std::size_t setting) {
@@ -314,12 +357,18 @@ const std::vector<FeltCount>& felt_counts() {
       {"never processed", "Records never processed",
        "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},
+      {"undelivered", "Undelivered records", "A consumer had not received them when the run ended.",
+       kRecords},
+      {"missed deletions", "Missed deletions",
+       "A consumer kept a value because compaction removed its tombstone first.", kRecords},
       {"inputs lost", "Inputs without an output",
        "A copier received them, but read_committed consumers saw no output for them.", kRecords},
       {"inputs doubled", "Inputs with several outputs",
        "Inputs for which read_committed consumers saw more than one output of a copier.", kRecords},
       {"failed", "Failed sends", "The producer returned an error for these records.", kRecords,
        kNeedsAcks},
+      {"aborted records", "Aborted records",
+       "They were acknowledged, but their transaction was aborted.", kRecords},
       {"seconds without writes", "Writes unavailable",
        "How long clients could not write to the worst affected partition.", kSeconds, kNeedsAcks},
       {"seconds without reads", "Reads stalled",
@@ -355,17 +404,10 @@ std::string felt_words(const FeltCount& felt, std::int64_t value) {
 
 Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   Finding out;
-  std::vector<std::size_t> unranked;
-  if (felt.needs_acks) unranked = without_acks(comparison);
-  // For these variants the count is only a lower bound.
-  if (felt.count == "rto") unranked = variants_with(comparison, "not recovered");
-  if (felt.count == "not stored") unranked = variants_with(comparison, "possibly not stored");
+  const std::vector<std::size_t> measured = measured_in(comparison, felt);
   std::vector<std::int64_t> medians, worsts;
-  std::vector<std::size_t> measured;
   for (const VariantResult& one : comparison.variants) {
-    const bool has_it =
-        one.measures(felt.count) && std::ranges::count(unranked, medians.size()) == 0;
-    (has_it ? measured : out.unmeasured).push_back(medians.size());
+    if (std::ranges::count(measured, medians.size()) == 0) out.unmeasured.push_back(medians.size());
     const Spread spread = one.spread(felt.count);
     medians.push_back(rounded(felt, spread.median));
     worsts.push_back(rounded(felt, spread.greatest));
@@ -389,10 +431,11 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
     out.sentence =
         fmt::format("Hardly any difference in the median ({}). In the worst runs: ", usual);
   }
+  const std::string rarely = narrow_by_worst_runs(felt, worsts, ranked);
   out.sentence +=
       fmt::format("Best is {}, with {}; worst is {}, with {}", words_for(comparison, ranked.bests),
-                  range_words(felt, *by, ranked.bests), words_for(comparison, ranked.worsts),
-                  range_words(felt, *by, ranked.worsts));
+                  range_words(felt, *by, ranked.bests) + rarely,
+                  words_for(comparison, ranked.worsts), range_words(felt, *by, ranked.worsts));
   if (ranked.best > 0) {
     const double times = static_cast<double>(ranked.worst) / static_cast<double>(ranked.best);
     out.sentence += fmt::format(", {:.{}f} times as {}", times, times < 10 ? 1 : 0,
@@ -414,6 +457,12 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
     out.sentence += fmt::format(" Fewer records were read with {}, and only those count.", best);
   out.best = std::move(ranked.bests);
   return out;
+}
+
+std::string common_settings_text(const Comparison& comparison) {
+  return fmt::format("All runs have {}, overriding the scenario{}.",
+                     fmt::join(comparison.common_settings, ", "),
+                     comparison.is_one_scenario() ? "" : "s");
 }
 
 std::vector<std::string> caveats(const Comparison& comparison) {

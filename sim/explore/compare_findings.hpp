@@ -24,6 +24,9 @@ namespace logarium::explore {
 // Each is a sentence.
 [[nodiscard]] std::vector<std::string> without_difference(const Comparison& comparison);
 
+// "All runs have acks=1, overriding the scenario."
+[[nodiscard]] std::string common_settings_text(const Comparison& comparison);
+
 // Sentences about counts that look better for some variants than they are.
 [[nodiscard]] std::vector<std::string> caveats(const Comparison& comparison);
 
@@ -46,7 +49,7 @@ struct Finding {
   std::vector<std::size_t> best;  // empty: hardly a difference, and `sentence` is "33 s to 34 s"
   std::vector<std::size_t> unmeasured;  // the count misses their records, so they are not ranked
 };
-// By the medians; where these are alike by the worst seeds.
+// By the medians; where these are alike, and among the best numbers of records, by the worst seeds.
 [[nodiscard]] Finding find_best(const Comparison& comparison, const FeltCount& felt);
 
 }  // namespace logarium::explore

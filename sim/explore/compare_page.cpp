@@ -65,6 +65,7 @@ std::string introduction(const Comparison& comparison) {
     }
     out += "</table>\n";
   }
+  if (!comparison.common_settings.empty()) out += paragraph(common_settings_text(comparison));
   if (comparison.is_sampled()) {
     out += paragraph("Records were sampled, so their numbers are estimates.", "story");
   }

@@ -142,6 +142,7 @@ std::string to_json(const Comparison& comparison) {
                    {"without_difference", without_difference(comparison)},
                    {"caveats", caveats(comparison)},
                    {"interrupted", comparison.interrupted.has_value()}};
+  if (!comparison.common_settings.empty()) json["set"] = comparison.common_settings;
   for (const VariantResult& one : comparison.variants) {
     json["scenarios"].push_back(variant_json(one));
   }
@@ -192,6 +193,8 @@ std::string to_text(const Comparison& comparison) {
   }
   std::string out = table.text();
   if (any) out += many ? "* differs; the median and (the worst) of all seeds\n" : "* differs\n";
+  if (!comparison.common_settings.empty())
+    out += printable(common_settings_text(comparison)) + "\n";
   for (const std::string& sentence : caveats(comparison)) out += printable(sentence) + "\n";
   for (const std::string& sentence : without_difference(comparison)) {
     out += printable(sentence) + "\n";

@@ -109,7 +109,8 @@ Measurement Meter::measure(const run::Outcome& outcome) const {
           {longest_ms(impact.unwritable), longest_ms(impact.unreadable),
            impact.writes.p99.whole_ms(), impact.writes.max.whole_ms(), count("failed"),
            count("stored twice") + count("delivered twice"), until_whole_.whole_ms(), count("lost"),
-           median_of(starts_ms_)}};
+           median_of(starts_ms_)},
+          count("sent with acks=0") > 0};
 }
 
 std::optional<Duration> measured_start_time(const std::vector<Column>& columns) {
@@ -150,6 +151,11 @@ std::string to_text(const std::string& scenario, const std::vector<Column>& colu
       out += fmt::format("  {:<{}}", row[i], i + 1 == row.size() ? 0 : widths[i]);
     out += '\n';
   }
+  const auto without_acks = [](const Column& column) {
+    return std::ranges::any_of(column.runs, &Measurement::without_acks);
+  };
+  if (std::ranges::any_of(columns, without_acks))
+    out += "Produce latency, failed and lost records do not cover those sent with acks=0.\n";
   return out + (reasons.empty() ? "" : '\n' + reasons);
 }
 

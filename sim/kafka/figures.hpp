@@ -36,6 +36,7 @@ struct Measurement {
   bool as_expected = false;
   std::string reason;                                // when it is not
   std::array<std::int64_t, kFigures.size()> values;  // times in milliseconds
+  bool without_acks = false;                         // some records were sent with acks=0
 };
 
 // Watches one run, for the figures that no outcome has.

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import unittest
 
-from verdict_test import PROGRAM, call, member, producer, run
+from verdict_test import PROGRAM, SCENARIOS, call, member, producer, run
 
 SHORT = {'topics': [{'name': 't'}], 'phases': [{'chaos': '3s'}], 'clients': [producer(rate='20/s')]}
 READ = {**SHORT, 'clients': [*SHORT['clients'], {'consumer': {'assign': 't'}}]}
@@ -86,6 +86,56 @@ class Unmeasured(unittest.TestCase):
             self.assertAlmostEqual(seen, timeout, delta=2)
         self.assertIn('Writes unavailable. Best is broker.session.timeout 3s',
                       page(*vary, one=SITES))
+
+
+class Ranking(unittest.TestCase):
+    @staticmethod
+    def lossy(chance='100%', others=()):
+        """With acks=1 the leader takes 3 s of records that no follower gets."""
+        cut = {'from': 'broker(1)', 'to': 'brokers'}
+        return {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]},
+                           {'name': 'u', 'assignment': [[3, 2, 1]]}],
+                'clients': [producer(name='shop', rate='40/s'), *others],
+                'faults': [{'at': '5s', 'for': '5s', 'chance': chance, 'cut': cut},
+                           {'at': '8s', 'for': '15s', 'crash': 'broker(1)'}],
+                'phases': [{'chaos': '25s'}], 'expect': {'verdict': 'pass or explained loss'}}
+
+    def test_a_variant_that_rarely_loses_records_is_not_best(self):
+        text = page('--vary', 'acks=1,all', '--seeds', '1..7', rare=self.lossy('30%'),
+                    always=self.lossy())
+        self.assertIn('Lost records. Best is acks all, with 0 records;', text)
+        text = page('--set', 'acks=1', '--seeds', '1..7', rare=self.lossy('30%'),
+                    always=self.lossy())
+        self.assertRegex(text, r'Best is rare, with 0 records in the median and 1\d\d records in')
+
+    def test_a_producer_without_acks_hides_no_loss_of_another(self):
+        text = page('--vary', 'client:metrics:acks=0,1', '--vary', 'client:shop:acks=1,all',
+                    a=self.lossy(others=[producer('u', name='metrics', rate='40/s')]))
+        self.assertRegex(text, r'Lost records. .*worst is client:shop:acks 1, with 1\d\d records')
+
+    def test_harm_beside_lost_records_is_ranked(self):
+        for name, setting, title in (
+                ('loss/missed-deletion', 'delete.retention.ms=1s,1h', 'Missed deletions'),
+                ('transactions/slow-checkpoint', 'transaction.timeout.ms=10s,60s',
+                 'Aborted records')):
+            scenario = json.loads((SCENARIOS / f'{name}.json').read_text(encoding='utf-8'))
+            self.assertRegex(page('--vary', setting, a=scenario),
+                             rf'{title}. Best is \S+ (1h|60s), with 0 records')
+
+    def test_reads_do_not_stall_best_without_a_consumer(self):
+        fault = {'faults': [{'at': '1s', 'pause': 'brokers', 'for': '4s'}],
+                 'phases': [{'chaos': '8s'}]}
+        read = {**READ, **fault, 'faults': [{'at': '1s', 'pause': 'client(consumer-1)',
+                                             'for': '4s'}]}
+        self.assertRegex(page(unread=SHORT | fault, read=read),
+                         r'Reads stalled. \d s with read. Not measured with unread')
+
+    def test_common_settings_are_shown(self):
+        options = '--set', 'acks=1'
+        has_it = {**SHORT, 'clients': [producer(config={'acks': 1})]}
+        for text in page(*options, a=SHORT, b=has_it), compare(*options, a=SHORT, b=has_it).stdout:
+            self.assertIn('All runs have acks=1, overriding the scenarios.', text)
+        self.assertIn('has no effect', compare(*options, a=has_it, b=has_it).stderr)
 
 
 class NothingHidden(unittest.TestCase):
