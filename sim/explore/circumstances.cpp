@@ -140,8 +140,8 @@ class CircumstanceFinder {
     const scenario::ParsedTarget parsed = scenario::parse_target(text);
     if (!parsed.target) return {};
     Random none;
-    return scenario::nodes_of(*parsed.target,
-                              {run_.driver().roster(), run_.driver().watch(), labels, away}, none);
+    return scenario::nodes_of(
+        *parsed.target, {run_.driver().roster(), run_.driver().watch(), labels, away, away}, none);
   }
 
   void learn_placement() {

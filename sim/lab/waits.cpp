@@ -67,7 +67,7 @@ void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
   // A member may have left since its request.
   const std::set<NodeIndex> nobody;
   const scenario::Situation now = run_.driver().situation();
-  const scenario::Situation situation{now.roster, now.watch, now.labels, nobody};
+  const scenario::Situation situation{now.roster, now.watch, now.labels, nobody, nobody};
   for (const auto& [when, key, lag, may_pass] : wait.conditions) {
     if (when.what == scenario::when_fault()) continue;
     std::uint64_t seen = 0;

@@ -133,8 +133,13 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
   }
   add_auto_created(run, out);
   const std::optional<Instant> healed = run.driver().healed_at();
-  if (healed && !faults.empty())
-    out.push_back({*healed, "all faults end, and producers stop", Happening::Kind::kHeal});
+  if (healed && !faults.empty()) {
+    out.push_back({*healed,
+                   run.plan().heal == scenario::HealKind::kAll
+                       ? "all faults end, and producers stop"
+                       : "faults end for a majority of the servers, and producers stop",
+                   Happening::Kind::kHeal});
+  }
   std::stable_sort(out.begin(), out.end(),
                    [](const auto& a, const auto& b) { return a.at < b.at; });
   if (out.size() > Milestones::kEntriesMax) out.resize(Milestones::kEntriesMax);

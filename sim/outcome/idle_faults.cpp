@@ -28,9 +28,9 @@ bool names_what_it_hits(const scenario::Action& action) {
 bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   const std::vector<scenario::Fault>& all = run.plan().model.faults;
   for (std::size_t i = 0; i < all.size() && !fault.after.empty(); ++i) {
-    if (all[i].label == fault.after && run.driver().outcomes()[i].applied == 0) return true;
+    if (all[i].label == fault.after && run.driver().outcomes()[i].applied > 0) return false;
   }
-  return false;
+  return !fault.after.empty();
 }
 
 }  // namespace
@@ -59,6 +59,9 @@ void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& o
     add(fmt::format(" was applied {} of {} times", outcome.applied, outcome.fired), why);
   if (outcome.ended_at_once) add("", Idle::kEndedAtOnce);
   if (is_unconfirmed(run, fault)) add("", Idle::kUnconfirmed);
+  // A scenario may be meant to show that, so the verdict stays.
+  if (outcome.never_ended)
+    out.push_back({name_of(run.plan().model.faults[fault]), Idle::kNeverEnded, false, true});
 }
 
 bool had_effect(const Run& run, std::size_t fault) {
@@ -104,6 +107,8 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
   }
   for (const scenario::Fault& fault : run.plan().too_rare)
     out.push_back({name_of(fault), Idle::kNeverFired, model.strict && !fault.optional});
+  for (const scenario::Fault& fault : run.plan().too_frequent)
+    out.push_back({name_of(fault), Idle::kTooFrequent, model.strict && !fault.optional, true});
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const scenario::Fault& fault = model.faults[i];
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
@@ -116,6 +121,8 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if ((vague || never_done(run, i)) && effective.contains(name)) {
       if (!needed) continue;
       if (!fault.optional && fault.at) name += " at " + to_string(fault.at->duration());
+    } else if (origins.contains(fault.origin)) {
+      name += " in some repetitions";
     }
     for (const Idle why : why_idle(run, i)) {
       const IdleFault idle{name, why, required};

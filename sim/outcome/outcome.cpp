@@ -68,6 +68,12 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "its target was not running";
     case IdleFault::Kind::kEndedAtOnce:
       return "its `until` held already, so it ended at once";
+    case IdleFault::Kind::kNeverEnded:
+      return "its `until` never came, so it lasted to the end of chaos";
+    case IdleFault::Kind::kTooFrequent:
+      return "it stopped at the limit of repetitions";
+    case IdleFault::Kind::kNothingToEnd:
+      return "it found no active fault to end";
     case IdleFault::Kind::kUnconfirmed:
       return "its request got no response, and may not have been carried out";
     case IdleFault::Kind::kHitNothing:

@@ -25,6 +25,7 @@
 #include "engine/protocol/messages/unregister_broker.hpp"
 #include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/security.hpp"
+#include "sim/scenario/security.hpp"
 #include "sim/workload/admin_application.hpp"
 
 namespace logarium::run {
@@ -211,13 +212,25 @@ bool is_used(const scenario::Model& model, const std::string& topic) {
   });
 }
 
-// Whether a client has the quota's client id, and sends the requests that it limits.
+bool fits_quota(const std::string& named, const std::string& own) {
+  return named.empty() || named == "<default>" || named == own;
+}
+
+// Whether a client has the quota's user and client id, and sends the requests that it limits.
 bool limits_a_client(const Run& run, const scenario::faults::SetQuota& quota) {
+  const scenario::Model& model = run.plan().model;
+  const scenario::Roster& roster = run.driver().roster();
   const std::string& id = quota.client_id;
   const bool of_all = quota.request_percentage || quota.controller_mutation_rate;
   for (NodeIndex node(0); node.value() < run.world().size(); node = node.next()) {
     const auto* setup = dynamic_cast<const client::ClientSetup*>(run.world().setup(node).get());
     if (setup == nullptr) continue;
+    const auto client = roster.client_of.find(node);
+    const std::string user = !scenario::has_users(model.cluster.security) ? "ANONYMOUS"
+                             : client == roster.client_of.end()
+                                 ? std::string(scenario::kClusterUser)
+                                 : scenario::user_of(model.clients[client->second]);
+    if (!fits_quota(quota.user, user)) continue;
     // The producer of a copier has its consumer's id by default.
     const std::string usual =
         std::visit([](const auto& one) { return one.client.client_id; }, setup->config);
@@ -226,18 +239,18 @@ bool limits_a_client(const Run& run, const scenario::faults::SetQuota& quota) {
                                ? quota.producer_byte_rate.has_value()
                                : quota.consumer_byte_rate.has_value();
       const std::string& own = config.client.client_id;
-      return (own.empty() ? usual : own) == id && (limited || of_all);
+      return fits_quota(id, own.empty() ? usual : own) && (limited || of_all);
     };
     if (std::visit(has_it, setup->config) || (setup->producer && has_it(*setup->producer)))
       return true;
   }
-  return run.driver().roster().foreign.contains(id);
+  return std::ranges::any_of(roster.foreign,
+                             [&id](const auto& real) { return fits_quota(id, real.first); });
 }
 
 bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
   const auto* quota = action.as<scenario::faults::SetQuota>();
-  return quota != nullptr && !quota->client_id.empty() && quota->client_id != "<default>" &&
-         !limits_a_client(run, *quota);
+  return quota != nullptr && !limits_a_client(run, *quota);
 }
 
 std::optional<IdleFault::Kind> never_carried_out(const Run& run,

@@ -66,7 +66,6 @@ struct Traits {
   };
   enum class Span : std::uint8_t {
     kInstant,
-    kRecorded,  // instant, but `end` and `heal` count it as a fault that they ended
     kLasting,   // takes `for` and `until`
     kDowntime,  // lasting, and its process is down meanwhile
   };

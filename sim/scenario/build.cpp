@@ -210,7 +210,9 @@ class Builder {
     if (process.broker && !process.rack.empty()) properties["broker.rack"] = process.rack;
     for (const BrokerOverride& override : cluster.per_broker) {
       if (!process.broker || override.broker != process.id.value()) continue;
-      for (auto& [name, value] : properties_of(override.config)) properties[name] = value;
+      for (auto& [name, value] : properties_of(override.config)) {
+        if (!is_cluster_wide(cluster, name)) properties[name] = value;
+      }
       if (!override.rack.empty()) properties["broker.rack"] = override.rack;
     }
     // A simulated cluster has the topics that its scenario names, unless the scenario says

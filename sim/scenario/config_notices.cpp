@@ -7,6 +7,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
+#include "engine/config/client_config.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/admin.hpp"
@@ -94,18 +95,19 @@ void add_creator_of_internal_topics(const Cluster& cluster, std::vector<std::str
 }
 
 void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>& out) {
-  if (cluster.has_zookeeper() || cluster.roles != RolesKind::kSeparate) return;
+  const bool separate = !cluster.has_zookeeper() && cluster.roles == RolesKind::kSeparate;
   for (const BrokerOverride& one : cluster.per_broker) {
     for (const auto& [name, value] : one.config) {
-      if (name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
-          name.starts_with("leader.imbalance.") || name.starts_with("unclean.leader.")) {
+      if (is_cluster_wide(cluster, name)) {
+        out.emplace_back(
+            "min.insync.replicas in \"per broker\" has no effect: with the ELR the cluster's "
+            "value holds for all brokers, as in Kafka 4.1");
+      } else if (separate &&
+                 (name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
+                  name.starts_with("leader.imbalance.") || name.starts_with("unclean.leader."))) {
         out.push_back(
             fmt::format("the controllers decide by {}, and do not get it from \"per broker\"",
                         printable(name)));
-      } else if (name == "min.insync.replicas" && cluster.elr) {
-        out.emplace_back(
-            "the controllers keep the ELR by the cluster's min.insync.replicas, so a lower one in "
-            "\"per broker\" can lose records; Kafka 4.1 ignores it there");
       }
     }
   }
@@ -119,6 +121,24 @@ void add_quorum_timeout(const Cluster& cluster, std::vector<std::string>& out) {
       fmt::format("Apache Kafka's quorum leader holds a fetch for up to 500 ms, so this {} "
                   "may cause elections there without any fault",
                   name));
+}
+
+void add_late_heartbeats(const Model& model, std::vector<std::string>& out) {
+  const ConsumerConfig usual;
+  for (const Client& client : model.clients) {
+    const auto value = [&client](const std::string& name, std::int64_t otherwise) {
+      return client.config.contains(name) ? constant_config(name, {&client.config}) : otherwise;
+    };
+    const auto protocol = client.config.find("group.protocol");
+    const bool classic = protocol == client.config.end() || protocol->second.text == "classic";
+    const auto heartbeat = value("heartbeat.interval.ms", usual.heartbeat_interval_ms);
+    const auto poll = value("max.poll.interval.ms", usual.max_poll_interval_ms);
+    if (client.group.empty() || !classic || !heartbeat || !poll || *heartbeat < *poll) continue;
+    out.push_back(printable(fmt::format(
+        "{} may hear of a rebalance too late and be removed from its group: "
+        "heartbeat.interval.ms={} is not below the rebalance timeout, max.poll.interval.ms={}",
+        client_name(client), *heartbeat, *poll)));
+  }
 }
 
 void add_flush_interval(const Model& model, std::vector<std::string>& out) {
@@ -165,6 +185,7 @@ void add_config_notices(const Model& model, std::vector<std::string>& out) {
   add_capped_offsets_topic(model, out);
   add_creator_of_internal_topics(model.cluster, out);
   add_configs_of_controllers(model.cluster, out);
+  add_late_heartbeats(model, out);
   add_flush_interval(model, out);
 }
 

@@ -58,6 +58,7 @@ struct FaultOutcome {
   std::map<Idle, std::set<std::string>> missed;  // it was applied, but not to these targets
   bool too_late = false;                         // it was still due when chaos ended
   bool ended_at_once = false;                    // its `until` held when it began
+  bool never_ended = false;                      // it still waited for its `until` when chaos ended
   std::uint64_t dormant = 0;        // applied, but none of its processes ran while it lasted
   std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
   std::uint64_t denials = 0;        // of its user's requests or logins, until it was undone
@@ -167,7 +168,9 @@ class Driver final : public world::Observer {
   [[nodiscard]] const Plan& plan() const { return *plan_; }
   // The plan's, with what prolong() has added.
   [[nodiscard]] Duration quiesce_within() const { return plan_->quiesce_within + prolonged_; }
-  [[nodiscard]] Situation situation() const { return {*roster_, watch_, labels_, away_}; }
+  [[nodiscard]] Situation situation() const {
+    return {*roster_, watch_, labels_, away_, on_leave_};
+  }
   // By the plan's faults.
   [[nodiscard]] const std::vector<FaultOutcome>& outcomes() const { return outcomes_; }
   [[nodiscard]] std::uint64_t faults_applied() const { return realised_.size(); }
@@ -180,7 +183,8 @@ class Driver final : public world::Observer {
   // Whether it is a client whose `start` is still to come.
   [[nodiscard]] bool starts_later(const world::World& world, world::NodeIndex node) const;
   // Whether what `expect.happened` names did: a note by its name, or a fault by its label.
-  [[nodiscard]] bool happened(const std::string& what, bool since_ready = false) const;
+  [[nodiscard]] bool happened(const world::World& world, const std::string& what,
+                              bool since_ready = false) const;
   [[nodiscard]] const std::vector<Realised>& realised() const { return realised_; }
   [[nodiscard]] const std::vector<LateAnswer>& late_answers() const { return late_answers_; }
   // The schedule as it happened, as a scenario with explicit times and nodes.
@@ -293,8 +297,9 @@ class Driver final : public world::Observer {
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;
   Shutdowns shutdowns_;
-  std::set<world::NodeIndex> away_;     // members of groups: left, or not come yet
-  std::set<world::NodeIndex> revived_;  // servers that gave up once all was healed
+  std::set<world::NodeIndex> away_;      // members of groups: left, or not come yet
+  std::set<world::NodeIndex> on_leave_;  // members that left `for` a while
+  std::set<world::NodeIndex> revived_;   // servers that gave up once all was healed
   std::array<std::uint64_t, kNoteKindsMax> notes_seen_{}, notes_at_ready_{};
   Triggers::Fired fired_;
   bool may_be_ready_ = false;  // check_ready() has to look again

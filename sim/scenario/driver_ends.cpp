@@ -8,6 +8,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/injector.hpp"
 
 namespace logarium::scenario {
@@ -220,6 +221,10 @@ void Driver::heal(world::World& world) {
     return start != nullptr ? !starts_later(world, start->node)
                             : !std::holds_alternative<Give>(due.second);
   });
+  for (const auto& [key, running] : running_) {
+    const Fault& fault = plan_->model.faults[running.fault];
+    if (fault.until && !fault.lasts) outcomes_[running.fault].never_ended = true;
+  }
   end_those(world, [this](const Running& running) {
     const auto* operation = plan_->model.faults[running.fault].action.as<faults::AdminFault>();
     return operation != nullptr && operation->heals();
@@ -274,15 +279,19 @@ void Driver::heal_quorum(world::World& world) {
     if (!whole.contains(node)) rest.insert(node);
   }
   std::set<NodeIndex> paused;
-  bool links = false;
-  for (const auto& [key, running] : running_) links = links || !running.hit.from.empty();
+  const auto splits_servers = [this](const auto& one) {
+    const Hit& hit = one.second.hit;
+    return plan_->model.faults[one.second.fault].action.template as<faults::Cut>() != nullptr &&
+           without(hit.from, roster_->servers) != hit.from &&
+           without(hit.to, roster_->servers) != hit.to;
+  };
   for (const NodeIndex node : rest) {
     if (world.paused(node)) paused.insert(node);
   }
   world.end_all_faults();
   for (const NodeIndex node : paused) world.pause(node);
   start_down_nodes(world, rest);
-  if (!links || rest.empty()) return;
+  if (rest.empty() || std::ranges::none_of(running_, splits_servers)) return;
   world::LinkFault cut;
   cut.from.assign(rest.begin(), rest.end());
   Random none;

@@ -26,6 +26,9 @@ enum class Idle : std::uint8_t {
   kTooLate,
   kNoThrottling,
   kFixedInput,
+  kTooFrequent,
+  kNeverEnded,
+  kNothingToEnd,
 };
 
 }  // namespace logarium::scenario

@@ -98,10 +98,13 @@ class Driver::Injector final : public Schedule {
            std::ranges::count(fault_.action->target, target_of(node, *driver_.roster_)) == 0;
   }
   void send_away(const std::vector<world::NodeIndex>& members) override {
-    if (!fault_.lasts) driver_.away_.insert(members.begin(), members.end());
+    (fault_.lasts ? driver_.on_leave_ : driver_.away_).insert(members.begin(), members.end());
   }
   void bring_back(const std::vector<world::NodeIndex>& members) override {
-    for (const world::NodeIndex node : members) driver_.away_.erase(node);
+    for (const world::NodeIndex node : members) {
+      driver_.away_.erase(node);
+      driver_.on_leave_.erase(node);
+    }
   }
 
  private:

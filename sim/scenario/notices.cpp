@@ -123,6 +123,9 @@ void add_late_faults(const Model& model, std::vector<std::string>& out) {
     if (is_too_rare(model, fault))
       out.push_back(action_text(fault.action) +
                     " never fires: chaos ends before its first interval");
+    if (is_too_frequent(model, fault))
+      out.push_back(fmt::format("{} stops before chaos ends: a fault is repeated at most {} times",
+                                action_text(fault.action), kRepetitionsMax));
   }
 }
 

@@ -11,13 +11,16 @@
 
 namespace logarium::scenario {
 
+inline constexpr std::int64_t kRepetitionsMax = 20'000;
+
 struct Plan {
   std::uint64_t seed = 1;
   // All numbers are constants, `every` has become single faults with `at`; only latencies, value
   // sizes and keys are still distributions, since they are drawn per message or record.
   Model model;
-  std::vector<Fault> too_rare;  // is_too_rare(), so they are not in `model`
-  Duration chaos;               // faults stop here, counted from ready
+  std::vector<Fault> too_rare;  // chaos ends before their first interval; they are not in `model`
+  std::vector<Fault> too_frequent;  // `model` has only their first kRepetitionsMax repetitions
+  Duration chaos;                   // faults stop here, counted from ready
   HealKind heal = HealKind::kAll;
   Duration quiesce_within;  // after the heal
 };
@@ -28,6 +31,8 @@ using PlanRef = std::shared_ptr<const Plan>;
 
 // Whether chaos ends before the first interval of its `every` with any seed.
 [[nodiscard]] bool is_too_rare(const Model& model, const Fault& fault);
+// Whether it has more than kRepetitionsMax repetitions with any seed.
+[[nodiscard]] bool is_too_frequent(const Model& model, const Fault& fault);
 // The fewest and the most members that `join` faults may add to a group, over all seeds. They are
 // equal in a plan's model.
 struct Joining {

@@ -18,9 +18,6 @@
 namespace logarium::scenario {
 namespace {
 
-// No repeated fault becomes more single ones than this.
-constexpr std::size_t kRepeatsMax = 20'000;
-
 // Draws every number that is drawn once. Each key draws from a stream named after its path, so
 // that changing one number leaves all others as they were.
 class Resolver final : public Visitor {
@@ -96,28 +93,32 @@ class Resolver final : public Visitor {
 };
 
 // A fault once, or as many single ones as its interval allows within the chaos phase.
-void expand(const Fault& fault, Duration chaos, const Random& random, std::vector<Fault>& out) {
+void expand(const Fault& fault, const Random& random, Plan& plan) {
   Random once = random.derive("once");
   if (!once.chance_ppm(fault.chance.draw(once))) return;
   const std::int64_t times = fault.times.draw(once);
   Random intervals = random.derive("every");
   std::int64_t at = 0;
-  for (std::size_t n = 0; n < kRepeatsMax; ++n) {
+  for (std::int64_t n = 0; n < (fault.every ? times : 1); ++n) {
     Fault one = fault;
-    Resolver resolver(random.derive("occurrence", n));
+    Resolver resolver(random.derive("occurrence", static_cast<std::size_t>(n)));
     one.fields(resolver);
     one.chance = Number::constant(1'000'000);
     if (fault.every) {
       at += fault.every->draw(intervals);
-      if (at >= chaos.ns || static_cast<std::int64_t>(n) >= times) return;
+      if (at >= plan.chaos.ns) {
+        one.every = Number::constant(at);
+        if (n == 0) plan.too_rare.push_back(std::move(one));
+        return;
+      }
+      if (n == kRepetitionsMax) return plan.too_frequent.push_back(fault);
       one.every.reset();
       one.times = Fault{}.times;
       one.at = Number::constant(at);
       // Chance sets when it strikes: that may be too late.
       one.needed_once = !std::exchange(one.optional, true);
     }
-    out.push_back(std::move(one));
-    if (!fault.every) return;
+    plan.model.faults.push_back(std::move(one));
   }
 }
 
@@ -206,6 +207,11 @@ bool is_too_rare(const Model& model, const Fault& fault) {
   return fault.every && fault.every->least() >= course_of(model).chaos.greatest();
 }
 
+bool is_too_frequent(const Model& model, const Fault& fault) {
+  return fault.every && fault.times.least() > kRepetitionsMax &&
+         fault.every->greatest() < course_of(model).chaos.least() / (kRepetitionsMax + 1);
+}
+
 Joining joining_members(const Model& model, const std::string& group) {
   Joining sum;
   for (const Fault& fault : model.faults) {
@@ -262,8 +268,11 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     Fault fault = model.faults[i];
     fault.origin = i;
-    if (is_too_rare(model, fault)) plan.too_rare.push_back(fault);
-    expand(fault, plan.chaos, random.derive("fault", i), plan.model.faults);
+    if (is_too_rare(model, fault)) {
+      plan.too_rare.push_back(fault);
+    } else {
+      expand(fault, random.derive("fault", i), plan);
+    }
   }
   std::vector<Fault> faults = std::exchange(plan.model.faults, {});
   plan.model = drawn(plan.model, random);

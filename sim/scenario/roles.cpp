@@ -98,8 +98,13 @@ Nodes members_of(const Target& target, const Situation& situation) {
     out.insert(out.end(), foreign->second.begin(), foreign->second.end());
   }
   out = present(std::move(out), situation);
+  std::erase_if(out, [&situation](NodeIndex node) { return situation.on_leave.contains(node); });
   if (!target.index) return out;
   return *target.index < out.size() ? Nodes{out[*target.index]} : Nodes{};
+}
+
+Nodes one_of(const Nodes& nodes, Random& random) {
+  return nodes.empty() ? nodes : Nodes{nodes[static_cast<std::size_t>(random.below(nodes.size()))]};
 }
 
 Nodes sorted(Nodes nodes) {
@@ -138,11 +143,8 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
       return half_of_voters(false, situation, random);
     case TargetKind::kMajority:
       return half_of_voters(true, situation, random);
-    case TargetKind::kRandom: {
-      Nodes from = nodes_of(target.inner.front(), situation, random);
-      if (from.empty()) return from;
-      return {from[static_cast<std::size_t>(random.below(from.size()))]};
-    }
+    case TargetKind::kRandom:
+      return one_of(nodes_of(target.inner.front(), situation, random), random);
     case TargetKind::kBrokers:
       return roster.brokers;
     case TargetKind::kControllers:
@@ -182,12 +184,23 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
 Nodes nodes_of(const std::vector<std::string>& targets, const Situation& situation, Random& random,
                std::vector<std::string>* unmatched) {
   Nodes out;
-  for (const std::string& text : targets) {
-    const ParsedTarget parsed = parse_target(text);
-    if (!parsed.target) continue;
-    const Nodes some = nodes_of(*parsed.target, situation, random);
+  const auto add = [&](const std::string& text, const Target& target) {
+    Nodes some = nodes_of(target, situation, random);
+    const auto is_taken = [&out](NodeIndex node) { return std::ranges::count(out, node) > 0; };
+    if (target.kind == TargetKind::kRandom && std::ranges::any_of(some, is_taken)) {
+      some = nodes_of(target.inner.front(), situation, random);
+      std::erase_if(some, is_taken);
+      some = one_of(some, random);
+    }
     if (some.empty() && unmatched != nullptr) unmatched->push_back(text);
     out.insert(out.end(), some.begin(), some.end());
+  };
+  // A random target is a node that no other target of the list names.
+  for (const bool drawn : {false, true}) {
+    for (const std::string& text : targets) {
+      const std::optional<Target> target = parse_target(text).target;
+      if (target && (target->kind == TargetKind::kRandom) == drawn) add(text, *target);
+    }
   }
   return sorted(std::move(out));
 }
@@ -208,7 +221,7 @@ Nodes static_nodes(const std::vector<std::string>& targets, const Roster& roster
   const std::map<std::string, Nodes> labels;
   const std::set<NodeIndex> nobody;
   Random random;
-  return nodes_of(targets, {roster, watch, labels, nobody}, random);
+  return nodes_of(targets, {roster, watch, labels, nobody, nobody}, random);
 }
 
 std::string target_of(world::NodeIndex node, const Roster& roster) {

@@ -200,11 +200,17 @@ void complete_servers(Model& model, Findings& findings) {
   if (findings.problems().empty()) check_roles(cluster, findings);
 }
 
+bool is_cluster_wide(const Cluster& cluster, std::string_view config) {
+  return config == "min.insync.replicas" && cluster.elr && !cluster.has_zookeeper();
+}
+
 ConfigMap broker_config(const Cluster& cluster, std::int64_t broker) {
   ConfigMap all = cluster.config;
   for (const BrokerOverride& own : cluster.per_broker) {
     if (own.broker != broker) continue;
-    for (const auto& [name, value] : own.config) all[name] = value;
+    for (const auto& [name, value] : own.config) {
+      if (!is_cluster_wide(cluster, name)) all[name] = value;
+    }
   }
   return all;
 }

@@ -41,6 +41,8 @@ struct Server {
 // give the ids of brokers if the file says nothing else about them. Reports what does not fit.
 void complete_servers(Model& model, Findings& findings);
 
+// Whether the controller stores the cluster's value, which then overrides that of a broker's file.
+[[nodiscard]] bool is_cluster_wide(const Cluster& cluster, std::string_view config);
 // The cluster's config with the broker's own entries.
 [[nodiscard]] ConfigMap broker_config(const Cluster& cluster, std::int64_t broker);
 

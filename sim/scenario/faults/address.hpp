@@ -13,7 +13,7 @@ struct NewAddress final : Described<NewAddress> {
   static constexpr auto kDescriptor = Descriptor(
       "new address", "target",
       "Restarts a broker at another address, as a new Kubernetes pod; the old address goes dead.",
-      {Layer::kProcess, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
+      {Layer::kProcess, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override {
     require_brokers(target, check, "only a broker can get a new address");
   }

@@ -31,7 +31,7 @@ struct ClockOffset final : Described<ClockOffset, WallClockFault<NodeSetting>> {
 struct ClockStep final : Described<ClockStep, WallClockFault<NodeFault>> {
   static constexpr auto kDescriptor =
       Descriptor("clock step", "", "The wall clock jumps.",
-                 {Layer::kClock, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
+                 {Layer::kClock, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override {
     return in.for_each_node(&Backend::step_clock, by.duration());
   }

@@ -39,7 +39,7 @@ class Schedule {
   [[nodiscard]] virtual const Model& model() const = 0;
   // Whether the client's `start` or `join` is still to come. Only its own name starts it early.
   [[nodiscard]] virtual bool comes_later(world::NodeIndex node) const = 0;
-  // Members that are away stay down when chaos ends. A fault with `for` sends none away.
+  // Members that are away stay down when chaos ends, unless the fault has `for`.
   virtual void send_away(const std::vector<world::NodeIndex>& members) = 0;
   virtual void bring_back(const std::vector<world::NodeIndex>& members) = 0;
 };

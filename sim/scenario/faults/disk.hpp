@@ -32,7 +32,7 @@ struct DiskSlow final : Described<DiskSlow, LastingDiskFault> {
       "disk slow", "target", "Slows every disk operation by a `factor`, or `by` a duration.",
       {Layer::kDisk, Span::kLasting, Harm::kNone, Fires::kOnEachHit});
   Number factor = Number::constant(10);
-  Number by = Number::constant(0);
+  std::optional<Number> by;
 
   void fields(Visitor& v) override {
     NodeFault::fields(v);
@@ -43,12 +43,13 @@ struct DiskSlow final : Described<DiskSlow, LastingDiskFault> {
   void validate(const Validation& check) const override { check.exclude("factor", "by"); }
   [[nodiscard]] world::DiskFault effect() const override {
     world::DiskFault fault;
-    fault.extra = by.duration();
-    fault.factor = by.value() > 0 ? 1 : factor.value();
+    fault.extra = by ? by->duration() : Duration{};
+    fault.factor = by ? 1 : factor.value();
     return fault;
   }
   [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t) const override {
-    return by.value() == 0 && factor.value() == 1 ? std::optional(Idle::kNoDelay) : std::nullopt;
+    const bool none = by ? by->value() == 0 : factor.value() == 1;
+    return none ? std::optional(Idle::kNoDelay) : std::nullopt;
   }
 };
 
@@ -104,7 +105,7 @@ struct DiskError final : Described<DiskError, LastingDiskFault> {
 struct BitRot final : Described<BitRot> {
   static constexpr auto kDescriptor =
       Descriptor("bit rot", "target", "Flips one bit in a file.",
-                 {Layer::kDisk, Span::kRecorded, Harm::kCorruption, Fires::kWhenInjected});
+                 {Layer::kDisk, Span::kInstant, Harm::kCorruption, Fires::kWhenInjected});
   std::string path;
 
   void fields(Visitor& v) override {

@@ -32,7 +32,7 @@ struct Join final : Described<Join, FaultType> {
     std::erase_if(away, [&in](NodeIndex node) {
       const bool gone =
           in.backend.state(node) == world::ProcessState::kDown || in.backend.is_stopping(node);
-      return !gone || !(in.situation.away.contains(node) || has_left(in, node));
+      return !gone || !(in.situation.away.contains(node) || in.situation.on_leave.contains(node));
     });
     std::stable_partition(away.begin(), away.end(),
                           [&in](NodeIndex node) { return in.backend.has_run(node); });
@@ -44,10 +44,6 @@ struct Join final : Described<Join, FaultType> {
     in.schedule.bring_back(in.hit.nodes);
     return true;
   }
-
- private:
-  // Whether its process was last stopped by a `leave` that is still active.
-  [[nodiscard]] static bool has_left(const Injection& in, NodeIndex node);
 };
 
 inline void require_members(const FaultType& fault, const Validation& check) {
@@ -61,7 +57,8 @@ inline void require_members(const FaultType& fault, const Validation& check) {
 
 struct Leave final : Described<Leave, GracefulStop> {
   static constexpr auto kDescriptor = Descriptor(
-      "leave", "target", "Members leave their group gracefully and stop; they do not restart.",
+      "leave", "target",
+      "Members leave their group gracefully and stop; the end of chaos does not restart them.",
       {Layer::kMember, Span::kDowntime, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { require_members(*this, check); }
   bool apply(Injection& in) const override {
@@ -69,15 +66,17 @@ struct Leave final : Described<Leave, GracefulStop> {
     in.schedule.send_away(in.hit.nodes);
     return any;
   }
-};
-
-inline bool Join::has_left(const Injection& in, NodeIndex node) {
-  for (const Schedule::Active& other : in.schedule.others(node)) {
-    const Descriptor& kind = other.fault->descriptor();
-    if (kind.span == Span::kDowntime) return &kind == &Leave::kDescriptor;
+  void undo(Injection& in) const override {
+    GracefulStop::undo(in);
+    for (const NodeIndex node : in.hit.nodes) {
+      const auto left_again = [](const Schedule::Active& other) {
+        return other.later && &other.fault->descriptor() == &kDescriptor;
+      };
+      if (std::ranges::none_of(in.schedule.others(node), left_again))
+        in.schedule.bring_back({node});
+    }
   }
-  return false;
-}
+};
 
 struct Subscribe final : Described<Subscribe> {
   static constexpr auto kDescriptor =

@@ -188,6 +188,7 @@ bool LastingLinkFault::apply(Injection& in) const {
 }
 
 bool Reset::apply(Injection& in) const {
+  in.hit.why_not = Idle::kHitNothing;
   bool any = false;
   for (const NodeIndex a : in.hit.from) {
     for (const NodeIndex b : in.hit.to) {

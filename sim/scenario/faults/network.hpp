@@ -184,7 +184,7 @@ struct Filter final : Described<Filter, PartialLinkFault>, MessageSelection {
 struct Reset final : Described<Reset, BetweenNodes> {
   static constexpr auto kDescriptor =
       Descriptor("reset", "", "Resets the connections between the nodes once.",
-                 {Layer::kLink, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
+                 {Layer::kLink, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { require_side(check); }
   bool apply(Injection& in) const override;
 };

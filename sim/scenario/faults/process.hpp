@@ -51,7 +51,7 @@ struct Restart final : Described<Restart> {
   static constexpr auto kDescriptor =
       Descriptor("restart", "target",
                  "Starts a process that is down; a running one is shut down gracefully first.",
-                 {Layer::kProcess, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
+                 {Layer::kProcess, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override {
     const bool any = in.for_each_node([&in](NodeIndex node) {
       const bool runs = in.backend.state(node) == world::ProcessState::kUp;
@@ -98,7 +98,7 @@ struct Pause final : Described<Pause> {
 struct Resume final : Described<Resume> {
   static constexpr auto kDescriptor =
       Descriptor("resume", "target", "Resumes a paused process.",
-                 {Layer::kProcess, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
+                 {Layer::kProcess, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override { return in.for_each_node(&Backend::resume); }
 };
 

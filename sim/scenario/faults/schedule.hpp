@@ -16,7 +16,10 @@ struct End final : Described<End, FaultType> {
   void fields(Visitor& v) override {
     v.text({"fault", "The label.", Need::kRequired}, label, TextKind::kLabel);
   }
-  bool apply(Injection& in) const override { return in.schedule.end_labelled(label); }
+  bool apply(Injection& in) const override {
+    in.hit.why_not = Idle::kNothingToEnd;
+    return in.schedule.end_labelled(label);
+  }
 };
 
 struct Heal final : Described<Heal> {
@@ -24,6 +27,7 @@ struct Heal final : Described<Heal> {
       Descriptor("heal", "target", "Ends the faults on these nodes and starts those that are down.",
                  {Layer::kSchedule, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override {
+    if (!in.hit.nodes.empty()) in.hit.why_not = Idle::kNothingToEnd;
     bool any = in.schedule.end_at(in.hit.nodes);
     std::erase_if(in.hit.nodes, [&in](NodeIndex node) { return in.schedule.comes_later(node); });
     for (const NodeIndex node : in.hit.nodes) {

@@ -120,7 +120,7 @@ std::string calls_of(const std::string& fault) {
   Random random(1);
   Hit hit;
   CallLog log;
-  Injection injection{log, log, {roster, watch, labels, away}, random, hit, std::nullopt};
+  Injection injection{log, log, {roster, watch, labels, away, away}, random, hit, std::nullopt};
   const scenario::Action& action = file.model.faults.front().action;
   REQUIRE(action->aim(injection));
   REQUIRE(action->apply(injection));
