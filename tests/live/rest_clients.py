@@ -109,8 +109,9 @@ def schemathesis(api, known):
     with tempfile.TemporaryDirectory() as work:
         settings = ''.join(f'"path.{name}" = {json.dumps(value)}\n' for name,
                            value in known.items())
+        # Thousands of partitions would use up the server's file descriptors.
         pathlib.Path(work, 'schemathesis.toml').write_text(
-            f'[parameters]\n{settings}"query.timeout" = 1\n')
+            f'[parameters]\n{settings}"query.timeout" = 1\n"body.partitions_count" = 2\n')
         done = subprocess.run(
             [VENV / 'bin/schemathesis', 'run', f'{api.url}/openapi', '--checks', checks, '--seed',
              '1',
