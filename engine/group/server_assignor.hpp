@@ -32,6 +32,10 @@ enum class ServerAssignor : std::uint8_t { kUniform, kRange };
 
 // By its name in group.consumer.assignors and in heartbeats.
 [[nodiscard]] std::optional<ServerAssignor> server_assignor(std::string_view name);
+// The first one in group.consumer.assignors.
+[[nodiscard]] inline ServerAssignor default_assignor(std::string_view list) {
+  return list.starts_with("range") ? ServerAssignor::kRange : ServerAssignor::kUniform;
+}
 [[nodiscard]] std::string_view name_of(ServerAssignor how);
 
 // result[i] is what assignees[i] is to read. `partitions`: how many each subscribed topic has.

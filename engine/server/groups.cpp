@@ -21,9 +21,7 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules, bool zoo
                          config.group_consumer_migration_policy == "upgrade",
           .may_downgrade = config.group_consumer_migration_policy == "bidirectional" ||
                            config.group_consumer_migration_policy == "downgrade",
-          .consumer_assignor = config.group_consumer_assignors.starts_with("range")
-                                   ? group::ServerAssignor::kRange
-                                   : group::ServerAssignor::kUniform,
+          .consumer_assignor = group::default_assignor(config.group_consumer_assignors),
           .other_assignors = config.group_consumer_assignors.find(',') != std::string::npos,
           .metadata_bytes_max = config.offset_metadata_max_bytes,
           .commit_timeout = milliseconds(config.offsets_commit_timeout_ms),

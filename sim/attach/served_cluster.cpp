@@ -125,8 +125,9 @@ void ServedCluster::see(Instant now, NodeId coordinator, const group::Group& gro
 void ServedCluster::see(Instant now, NodeId coordinator, const server::ServerNode& node,
                         const group::ConsumerGroup& group) {
   const auto image = node.image();
-  const std::optional<ToldGroup> told =
-      told_group(group.described(image.get(), group::ServerAssignor::kUniform));
+  const auto assignor =
+      group::default_assignor(node.setup()->config.broker.group_consumer_assignors);
+  const std::optional<ToldGroup> told = told_group(group.described(image.get(), assignor));
   if (!told) return;
   groups_.coordinates(coordinator, group.id(), true);
   groups_.described(now, *told);

@@ -9,6 +9,8 @@
 #include "engine/base/printable.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/field_visitor.hpp"
+#include "engine/protocol/messages/find_coordinator.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/touched.hpp"
 #include "engine/rpc/request.hpp"
@@ -38,6 +40,8 @@ constexpr NeededOperations kNeededOperations[] = {
     {ApiKey::kListOffsets, kToDescribe, kFree, kFree},
     {ApiKey::kMetadata, kToDescribe, kFree, kFree},
     {ApiKey::kOffsetCommit, kToRead, kToRead, kFree},
+    {ApiKey::kFindCoordinator, kFree, kToDescribe, kToDescribe},
+    {ApiKey::kOffsetFetch, kFree, kToDescribe, kFree},
     {ApiKey::kJoinGroup, kFree, kToRead, kFree},
     {ApiKey::kSyncGroup, kFree, kToRead, kFree},
     {ApiKey::kHeartbeat, kFree, kToRead, kFree},
@@ -139,6 +143,29 @@ bool is_plain_produce(const Message& request) {
   return true;
 }
 
+// The groups and transactional ids of a request, without those that have an error of their own.
+protocol::TouchedResources served_ids(const Message& request, const Message* response) {
+  using namespace protocol;
+  TouchedResources out = touched_by(request);
+  if (is<OffsetFetchRequest>(request)) {
+    for (const auto& group : as<OffsetFetchResponse>(*response).groups) {
+      if (group.error_code != ErrorCode::kNone) std::erase(out.groups, group.group_id);
+    }
+  } else if (is<FindCoordinatorRequest>(request)) {
+    constexpr std::int8_t kGroupKey = 0, kTransactionKey = 1;
+    const auto& asked = as<FindCoordinatorRequest>(request);
+    std::vector<std::string> keys;
+    if (asked.coordinator_keys.empty() && !asked.key.empty()) keys.push_back(asked.key);
+    for (const auto& found : as<FindCoordinatorResponse>(*response).coordinators) {
+      if (found.error_code == ErrorCode::kNone) keys.push_back(found.key);
+    }
+    out = {};
+    if (asked.key_type == kGroupKey) out.groups = keys;
+    if (asked.key_type == kTransactionKey) out.transactional_ids = keys;
+  }
+  return out;
+}
+
 // Property A1. A request is judged by all ACLs that its broker had between its arrival and its
 // response, and by the principal that the broker gave the connection.
 class Authorization final : public CheckerOf<Authorization> {
@@ -204,7 +231,7 @@ class Authorization final : public CheckerOf<Authorization> {
     // With several topics the write may be that of an allowed one.
     if (!topics.empty() &&
         std::count(topics.begin(), topics.end(), topics.front()) == std::ssize(topics)) {
-      judge(step, received.connection, pending, topics);
+      judge(step, received.connection, pending, nullptr, topics);
     }
   }
 
@@ -219,19 +246,22 @@ class Authorization final : public CheckerOf<Authorization> {
     ServedTopics served(step.image);
     static_cast<const protocol::WireMessage&>(*send.frame.body)
         .walk(served, send.frame.api_version);
-    const bool of_topics = needed_for(send.frame.body->api_key())->topic != kFree;
+    // Before version 2, OffsetFetch has errors only for partitions.
+    const bool of_topics = needed_for(send.frame.body->api_key())->topic != kFree ||
+                           (protocol::is<protocol::OffsetFetchResponse>(*send.frame.body) &&
+                            send.frame.api_version < 2);
     if (of_topics ? !served.topics.empty() : !served.refused) {
-      judge(step, send.connection, pending, served.topics);
+      judge(step, send.connection, pending, send.frame.body.get(), served.topics);
     }
   }
 
   void judge(const Step& step, ConnectionId connection, const Pending& pending,
-             const std::vector<std::string>& topics) const {
+             const Message* response, const std::vector<std::string>& topics) const {
     const rpc::Caller* caller = step.server.caller(connection);
     if (caller == nullptr || caller->principal == step.world.options().security.super_user) return;
     const Message& request = *pending.request.body;
     const NeededOperations& needed = *needed_for(request.api_key());
-    const protocol::TouchedResources touched = protocol::touched_by(request);
+    const protocol::TouchedResources touched = served_ids(request, response);
     step.findings.checked(kOnlyAllowedServed);
     const auto check = [&](std::string_view kind, ResourceType type, Operation operation,
                            const std::vector<std::string>& names) {

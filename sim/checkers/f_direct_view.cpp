@@ -115,7 +115,8 @@ class DirectView final : public CheckerOf<DirectView> {
       } else if (told != nullptr) {
         synced = told->synced_end;
       }
-      stable += synced >= committed;
+      // The leader may have counted it before its disk was wiped.
+      stable += synced >= committed || (told != nullptr && told->emptied_synced >= committed);
     }
     if (voters == 0 || stable * 2 > voters) return;
     tell(kQuorumDurability, moment_of(moment, knows), findings,

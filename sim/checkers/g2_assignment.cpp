@@ -52,8 +52,10 @@ std::optional<Readers> readers_of(const group::Group& group) {
   return readers;
 }
 
-Readers readers_of(const group::ConsumerGroup& group, const metadata::Image& image) {
-  const auto described = group.described(&image, group::ServerAssignor::kUniform);
+Readers readers_of(const group::ConsumerGroup& group, const metadata::Image& image,
+                   const BrokerConfig& config) {
+  const auto described =
+      group.described(&image, group::default_assignor(config.group_consumer_assignors));
   Readers readers{group.id(), described.assignor_name, {}};
   for (const auto& one : described.members) {
     Member& member = readers.members.emplace_back();
@@ -87,7 +89,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
       }
       for (const auto& [id, group] : one.shard.consumers()) {
         if (group.state() != group::ConsumerGroup::State::kStable) continue;
-        check_group(state, world, moment, one.node, readers_of(group, *image), findings);
+        check_group(state, world, moment, one.node,
+                    readers_of(group, *image, *broker_config_at(world, one.node)), findings);
       }
     }
   }

@@ -213,13 +213,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
             fmt::format("at most {}", readable_end(*records).value()),
             fmt::format("{}", n.offset.value()), causes_in(group, *group.find(n.partition))});
     }
-    // A member may have had to go back, or been sent back. That is over when the group has stored
-    // a lower offset and has come past the old position again.
+    // A member may have had to go back, or been sent back. That is over when a later commit beyond
+    // the old position is acknowledged.
     const auto back = went_back_.find({n.group, n.partition});
     if (back != went_back_.end() && acked) {
       WentBack& went = back->second;
-      went.stored = went.stored || (acked->event > went.event && acked->offset < went.from);
-      if (went.stored && acked->offset > went.from) {
+      const bool over = went.passed && acked->event > went.event && acked->offset >= *went.passed;
+      if (n.offset > went.from) went.passed = std::min(went.passed.value_or(n.offset), n.offset);
+      if (over) {
         went_back_.erase(back);
       } else if (n.offset >= went.to) {
         return;
@@ -254,7 +255,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   struct WentBack {
     Offset from, to;
     std::uint64_t event = 0;
-    bool stored = false;
+    std::optional<Offset> passed = {};  // the lowest commit beyond `from` since then
   };
   std::map<std::pair<GroupRef, PartitionRef>, WentBack> went_back_;  // the last time
   std::vector<note::OffsetForgotten> expired_;                       // in this event

@@ -16,9 +16,13 @@ namespace logarium::checkers {
 namespace {
 
 constexpr Duration kSlack = seconds(1);
+// The call, the end of max.block.ms, that of a request and that of the delivery, and as many again
+// for a clock that runs fast.
+constexpr std::int64_t kInputsOfASend = 8;
 
 // Property L4. The producer's own timers promise this, so it holds during faults of others too.
-// When its own process is paused or slowed, the time counts from the end of that fault.
+// When its own process is paused, the time counts from the end of the pause. A slow process gets
+// the time for which its inputs have waited.
 class SendsEnd final : public CheckerOf<SendsEnd> {
  public:
   [[nodiscard]] Property property() const override { return kSendsEnd; }
@@ -70,10 +74,16 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
     const auto look = [&](Instant sent, Instant ended) {
       if (ended - sent <= bound) return;
       Instant from = sent;
+      Duration delay;
       for (const Stall& stall : stalls_[at.node]) {
-        if (stall.from - from <= bound) from = std::max(from, std::min(stall.to, ended));
+        if (stall.to < sent || stall.from - from > bound + delay) continue;
+        if (static_cast<world::FaultKind>(stall.kind) == world::FaultKind::kSlowNode) {
+          delay = world.longest_input_delay(at.node) * kInputsOfASend;
+        } else {
+          from = std::max(from, std::min(stall.to, ended));
+        }
       }
-      if (ended - from <= bound) {
+      if (ended - from <= bound + delay) {
         findings.excuse(kSendsEnd, Excuse::kPausedProcess, {at.event, {}, {}, world.name(at.node)});
         return;
       }

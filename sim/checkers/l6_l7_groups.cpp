@@ -261,7 +261,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
           std::find(c.members.begin(), c.members.end(), reader.node) != c.members.end();
       if (runs && partition.owner(reader.node) != nullptr) next = std::max(next, reader.next);
     }
-    return next;
+    // The next owner will begin at the committed offset.
+    return next < Offset(0) ? partition.committed().value_or(next) : next;
   }
   static Instant last_written(const PartitionState& records) {
     Instant last{0};

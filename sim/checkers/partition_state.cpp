@@ -7,6 +7,7 @@
 #include "engine/base/hash.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/base/prefetch.hpp"
+#include "engine/log/paths.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/names.hpp"
 
@@ -276,9 +277,11 @@ bool NodeState::rot_in(const PartitionState& partition) const {
   return std::any_of(rot.begin(), rot.end(), [&](const world::Disk::Rot& one) {
     // A producer snapshot has a CRC, so recovery must notice the bit.
     if (one.path.ends_with(".snapshot")) return false;
-    // A broker reads its checkpoints only when it starts.
-    const bool shared = one.path.ends_with("offset-checkpoint") && started >= rotten_since;
-    return shared || ("/" + one.path).find(folder) != std::string::npos;
+    // A broker reads all other files but its segments only when it starts.
+    const bool segment = one.path.contains(log::kLogSuffix) || one.path.ends_with(".swap");
+    if (!segment && started < rotten_since) return false;
+    return one.path.ends_with("offset-checkpoint") ||
+           ("/" + one.path).find(folder) != std::string::npos;
   });
 }
 

@@ -156,8 +156,8 @@ inline constexpr Property kOneOwner{"G1", "one member owns a partition",
                                     "Offset commits from former owners are rejected."};
 inline constexpr Property kWholeAssignment{
     "G2", "a stable group shares its partitions",
-    "Each partition of a group's subscribed topics has one owner, and the assignment is balanced "
-    "among members with the same subscription."};
+    "At the end of the run, each partition of a stable group's subscribed topics has one owner. If "
+    "all members have the same subscription, the assignment is balanced."};
 inline constexpr Property kRisingGenerations{
     "G3", "generations of a group rise",
     "A group never repeats a generation, even after its coordinator changes."};
@@ -314,8 +314,8 @@ inline constexpr Property kMonotonicSend{"K9", "acknowledged offsets follow the 
 
 inline constexpr Property kOnlyAllowedServed{
     "A1", "no request is served that the ACLs deny",
-    "A broker serves a request for a topic, a group or a transactional id only if the ACLs that it "
-    "knows allow it."};
+    "A broker serves a producer's or consumer's request for a topic, a group or a transactional id "
+    "only if the ACLs that it knows allow it. Of admin requests, only DeleteRecords is judged."};
 
 inline constexpr Property kNotesAgree{
     "F1", "notes agree with the nodes' state",

@@ -140,7 +140,11 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   }
   // Retention has removed what stood at its offset, but that was another batch.
   static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
-    return (batch.acks == 1 || partition.cuts.empty()) && !committed(partition, batch) &&
+    const auto concerns = [&batch](const GhostCut& cut) {
+      return cut.anew < batch.base + batch.records && batch.base < std::max(cut.to, cut.reach);
+    };
+    return (batch.acks == 1 || std::ranges::none_of(partition.cuts, concerns)) &&
+           !committed(partition, batch) &&
            entry_at(partition.ghost, batch.base) < partition.ghost.size();
   }
   // R4 has reported the loss of committed records when it happened.

@@ -39,7 +39,7 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (note.is<note::TopicDeleted>()) return report_deleted(state, at, findings);
+    if (note.is<note::TopicDeleted>()) return report_deleted(state, findings);
     const auto* became = note.get_if<note::BecameLeader>();
     const PartitionState& partition = *state.find(
         became != nullptr ? became->partition : note.get<note::PartitionCommitted>().partition);
@@ -69,15 +69,26 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
                                         {name_of(cut.leader), leader->entries, leader->log_end},
                                         {kCommittedLog, cut.lost, cut.to})});
   }
+  // A partition may end without a leader that would show the loss.
+  void at_end(const ClusterState& state, const world::World&, const Moment& moment,
+              Findings& findings) override {
+    for (const PartitionState& partition : state.partitions()) {
+      if (partition.leader || partition.deleted || partition.ref == kMetadataPartition) continue;
+      if (const auto cut = loss_of_all_copies(partition, moment_of(moment, {})))
+        explain(partition, *cut, findings);
+    }
+  }
 
  private:
+  static void explain(const PartitionState& partition, const GhostCut& cut, Findings& findings) {
+    findings.explained({partition.ref, cut.from, cut.to, cut.event, cut.time, cut.judgement.reason,
+                        cut.judgement.causes, false});
+  }
   // No leader will take office there, but the deletion does not undo a loss.
-  void report_deleted(const ClusterState& state, const ClusterState::At& at, Findings& findings) {
+  void report_deleted(const ClusterState& state, Findings& findings) {
     for (const PartitionState& partition : state.partitions()) {
       const std::optional<GhostCut>& cut = partition.lost_before_deletion;
-      if (!cut || !reported_.insert(partition.ref).second) continue;
-      findings.explained({partition.ref, cut->from, cut->to, at.event, at.time,
-                          cut->judgement.reason, cut->judgement.causes, false});
+      if (cut && reported_.insert(partition.ref).second) explain(partition, *cut, findings);
     }
   }
 

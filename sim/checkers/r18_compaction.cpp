@@ -344,6 +344,14 @@ class Compaction final : public CheckerOf<Compaction> {
     CleanedSegments cleaned(state, at.node, log);
     const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
+    if (!sound && !state.node(at.node).rotten && !partition.misled()) {
+      report(findings, at,
+             {fmt::format("the log cleaner of {} left a segment of {} that cannot be read",
+                          name_of(state.node(at.node).id), name_of(one.partition)),
+              "whole batches with valid checksums",
+              fmt::format("a damaged segment at offset {}", one.base.value())});
+      return;
+    }
     // No CRC covers a batch's offset and length.
     if (!sound || serves_rot(state, world, one.partition, at.node)) {
       findings.excuse(kCompaction, Excuse::kBitRot,

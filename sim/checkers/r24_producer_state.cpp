@@ -11,6 +11,7 @@
 #include "engine/protocol/control.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/compacted_producers.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/world/world.hpp"
@@ -236,7 +237,10 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
       }
     }
     if (!wrong) return;
-    if (state.node(at.node).rot_in(partition)) {
+    // It reads its producers from disk at its start, and from its segments when it truncates.
+    const NodeState& node = state.node(at.node);
+    if (node.rot_in(partition) &&
+        (node.started >= node.rotten_since || serves_rot(state, world, partition.ref, at.node))) {
       findings.excuse(kProducerState, Excuse::kBitRot,
                       {at.event, partition.ref, {}, name_of(replica.id)});
       return;

@@ -118,6 +118,16 @@ ContentNumber Sends::appended(std::uint64_t event, const note::Appended& note) {
   return number;
 }
 
+void Sends::became_leader(NodeIndex node, PartitionRef partition, LeaderEpoch epoch) {
+  Offset& from = seen_from_[{partition, epoch}];
+  from = std::max(from, loaded_[{node, partition}]);
+}
+
+bool Sends::leader_saw(PartitionRef partition, LeaderEpoch epoch, Offset offset) const {
+  const auto from = seen_from_.find({partition, epoch});
+  return from != seen_from_.end() && from->second <= offset;
+}
+
 // A log that was cut at either end since the last time is read anew.
 void Sends::read_on(Scan& scan, const PartitionState& partition, const ReplicaState& leader) const {
   const LogEntries& log = leader.entries;

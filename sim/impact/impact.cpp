@@ -156,6 +156,10 @@ class ImpactFinder {
       reason.text =
           fmt::format("{}{}: {}", queued ? "queued behind " : "", reason.via, reason.text);
     if (kind == PartyKind::kTransaction || cause.step == Cause::Step::kRecords) return;
+    // A member that may not describe its topic gets this error for Metadata, from any broker.
+    if (cause.step == Cause::Step::kJoin &&
+        cause.error == protocol::ErrorCode::kTopicAuthorizationFailed)
+      return;
     reason.text = (cause.step == Cause::Step::kJoin     ? "group coordinator: "
                    : cause.step == Cause::Step::kCommit ? "offset commit: "
                                                         : "producer: ") +

@@ -49,8 +49,10 @@ void Rebalances::apply(const At& at, const note::RebalanceCompleted& n) {
   one.last = at.event;
   one.generation = n.generation;
   one.members = n.members;
-  one.slowest = n.slowest;
-  one.waited = std::min(n.waited, n.took);
+  // A former coordinator may have waited longer, and has not reported for whom.
+  const bool known = at.time - n.took - one.began <= n.waited;
+  one.slowest = known ? n.slowest : MemberRef();
+  one.waited = known ? std::min(n.waited, n.took) : Duration{};
   if (n.generation.value() < 0) return;  // not told: then nothing tells the next one apart
   // In a group of the newer protocol the next one may begin before this one is told to be over.
   std::vector<RebalanceReason>& reasons = one.reasons;

@@ -34,7 +34,7 @@ struct Rebalance {
   std::uint64_t last = 0;     // event, unless it goes on
   Generation generation{-1};  // that began with it; -1: none yet
   std::int32_t members = 0;   // that have their assignments
-  MemberRef slowest;          // whom all others waited for longest; 0: nobody
+  MemberRef slowest;          // whom all others waited for longest; 0: nobody, or unknown
   Duration waited;            // for `slowest` alone
   std::uint32_t moved = 0;    // partitions that went to another member
 };

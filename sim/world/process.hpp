@@ -92,6 +92,7 @@ struct Process {
   std::string gave_up;             // why its last process ended by itself; empty unless it did
   bool tried_old_address = false;  // in its last attempt to connect
   Instant paused_at{0};
+  Duration longest_input_delay;  // while it was slow
   FaultTag pause_tag, slow_tag, clock_tag;
   Disk disk;
 };

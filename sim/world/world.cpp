@@ -292,6 +292,7 @@ std::optional<note::EndCause> World::handle(const EventView& event, std::uint64_
 
   if (process.slow_factor > 1) {
     process.busy_until = now_ + options_.handling_time * process.slow_factor;
+    process.longest_input_delay = std::max(process.longest_input_delay, input_delay(node));
     fault_counts_.add(FaultKind::kSlowNode);
   }
   if (process.application) drive(node, event.node_now, *event.input, effects);

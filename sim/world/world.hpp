@@ -173,6 +173,9 @@ class World {
   [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }
   // How long a slowed process takes for its waiting inputs and one more.
   [[nodiscard]] Duration input_delay(NodeIndex node) const;
+  [[nodiscard]] Duration longest_input_delay(NodeIndex node) const {
+    return at(node).longest_input_delay;
+  }
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.
   [[nodiscard]] std::vector<Traffic> traffic() const { return network_.links().traffic(); }
   // See links.hpp.

@@ -36,6 +36,30 @@ def denying(user, operation, **resource):
 
 
 class Security(unittest.TestCase):
+    def test_a1_covers_the_search_for_a_coordinator(self):
+        late = {"consumer": {**MEMBER["consumer"], "start": "11s"}}
+        case = {"protocol": "sasl-ssl"}, [SHOP, late], [denying("member", "describe", group="billing")]
+        done = run(*case, rules={"off": ["authorize-requests"]})
+        self.assertIn("served a FindCoordinator request", done.stdout)
+        self.assertIn("served a OffsetFetch request", run(*case, "--json", rules={
+            "off": ["authorize-requests"]}).stdout)
+        self.assertNotIn("A1", run(*case).stdout)
+
+    def test_a_quota_needs_a_client_with_its_user_and_client_id(self):
+        for names, reaches in (({"user": "shop"}, True), ({"user": "reader"}, False),
+                               ({"user": "reader", "client.id": "shop-1"}, False),
+                               ({"user": "<default>", "client.id": "shop-1"}, True)):
+            quota = {"at": "5s", "set quota": {**names, "producer_byte_rate": "1KiB/s"}}
+            done = run({"protocol": "sasl-ssl"}, [SHOP, READER], [quota], strict=True)
+            self.assertEqual("it found no target" not in done.stdout, reaches, names)
+
+    def test_a_missing_topic_acl_is_not_blamed_on_the_coordinator(self):
+        acls = [{"user": "shop", "allow": "write", "topic": "orders"},
+                {"user": "member", "allow": "read", "group": "billing"}]
+        text = run({"protocol": "sasl-ssl", "acls": acls}, [SHOP, MEMBER]).stdout
+        self.assertIn("TOPIC_AUTHORIZATION_FAILED", text)
+        self.assertNotIn("group coordinator:", text)
+
     def test_each_fault_is_named_as_the_cause(self):
         for name, cause in {"revoked-credentials": "rejects the client's credentials",
                             "acl-removed": "the ACLs deny the client's requests",
