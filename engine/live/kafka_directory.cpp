@@ -90,7 +90,7 @@ Result<std::string> completed_meta(const std::string& text, NodeId node) {
                            meta.value().node.value(), node.value())};
 }
 
-// A node without its metadata would begin a new cluster, and delete all partitions as strays.
+// A node without its metadata would begin a new cluster, in which all partitions are strays.
 Result<> check_metadata_is_here(const NodePlan& node) {
   if (!segments_in(fs::path(node.directory) / kMetadataLog).empty()) return Ok{};
   const auto elsewhere = node.other_configs.find("metadata.log.dir");
@@ -347,7 +347,7 @@ void KafkaDirectory::change_partitions() {
   finish_kafka_compaction(directory / kMetadataLog);
   for (const std::string& name : partitions_in(directory)) {
     if (!is_placed(*image_, node_, directory, name)) {
-      // A broker would delete it. In a copy it may be somebody's own folder, or a sign of a
+      // It would be a stray. In a copy it may be somebody's own folder, or a sign of a
       // mistake.
       fs::rename(directory / name, directory / (name + ".kept"));
       warnings_.push_back(fmt::format(

@@ -203,8 +203,10 @@ void Quorum::accept_diverging(rpc::Port& port, const LogPosition& leader_end) {
   const Offset to = store_.truncation_point(leader_end);
   const auto committed = store_.high_watermark();
   if (committed && to < *committed) {
-    fail(port, "the leader asks to cut the metadata log at " + std::to_string(to.value()) +
-                   ", below the high watermark " + std::to_string(committed->value()));
+    fail(port,
+         "the leader asks to cut the metadata log at " + std::to_string(to.value()) +
+             ", below the high watermark " + std::to_string(committed->value()) +
+             "; if the controllers have lost their data, restore it before this node restarts");
     return;
   }
   MARK("raft: a follower has diverged");

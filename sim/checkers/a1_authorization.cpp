@@ -148,6 +148,7 @@ protocol::TouchedResources served_ids(const Message& request, const Message* res
   using namespace protocol;
   TouchedResources out = touched_by(request);
   if (is<OffsetFetchRequest>(request)) {
+    std::erase(out.groups, "");  // the field of older versions, in a request without groups
     for (const auto& group : as<OffsetFetchResponse>(*response).groups) {
       if (group.error_code != ErrorCode::kNone) std::erase(out.groups, group.group_id);
     }

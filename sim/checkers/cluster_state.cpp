@@ -103,8 +103,6 @@ struct ClusterState::Folder {
   void operator()(const note::BecameLeader& n) const {
     PartitionState& partition = self.partition(n.partition);
     ReplicaState& replica = self.replica(at, partition);
-    // Apache Kafka's brokers do not report when they load a log.
-    if (replica.open) self.sends_.became_leader(at.node, n.partition, n.leader_epoch);
     partition.steps_down(replica, at.event);
     if (partition.misled() && partition.misread->replica == replica.id)
       partition.misread->spread = true;
@@ -173,8 +171,8 @@ struct ClusterState::Folder {
     replica.told_chain = n.chain;
     replica.synced_end = std::min(replica.synced_end, n.to);
     replica.high_watermark = std::min(replica.high_watermark, n.to);
-    if (n.to != n.from) self.sends_.reloaded(at.node, n.partition, n.to);
     if (n.to >= n.from) return;
+    self.sends_.reloaded(at.node, n.partition, n.to);
     ++self.counts_.truncations;
     self.counts_.records_truncated += static_cast<std::uint64_t>(n.from - n.to);
     PartitionState& partition = self.partition(n.partition);

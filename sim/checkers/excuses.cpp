@@ -21,11 +21,11 @@ constexpr std::array kExcuses = {
               "That record.", "scenarios/loss/acks-one.json"},
     ExcuseRow{
         Excuse::kRemoved, "removed-records",
-        "R3 R9 R13 R14 R15 R19 G6 G8 G11 T1 T2 T3 T4 T5 T7 L8 K1 K2 K4 K7",
+        "R1 R3 R9 R13 R14 R15 R19 G6 G8 G11 T1 T2 T3 T4 T5 T7 L8 K1 K2 K4 K7",
         "Retention or DeleteRecords removed the record. R17 judges the removal.",
         "Offsets below the log start; for G6 and T5, at the time of the commit. For G8, G11 and "
-        "T7, a coordinator whose log lacks its start. For R14, R15 and K4, a leader that has not "
-        "appended the record since it loaded its log.",
+        "T7, a coordinator whose log lacks its start. For R14, R15 and K4, a retry that another "
+        "leader wrote, or that followed a refused sequence.",
         "scenarios/excuses/removed-records.json"},
     ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
               "Compaction removed the record. R18 checks the remaining records.",
@@ -83,7 +83,8 @@ constexpr std::array kExcuses = {
         "R9 R16 R17 R18 R19 R20 R22 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
         "A bit flipped in a file of the replica.",
         "That replica; for a file that is no segment, from the broker's next start, and for a "
-        "checkpoint then all its replicas. For R24, without a start, while the segment exists. "
+        "checkpoint then all its replicas. For R26, which reads those files, at once. For R24, "
+        "without a start, while the segment exists. "
         "R9 and R19 excuse one difference for each bit, R19 not for a bit that "
         "is still in its segment. For R17, the age of the segment whose time index has the "
         "bit. For L3, L7, L8 and L10, a reader that has not passed the bit. For K3 in a lab, its "

@@ -355,15 +355,14 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   }
 
   static std::optional<Excuse> why_twice(const Case& c, Offset first, Offset again) {
-    // A leader that never held the record cannot know its retry.
+    // A later leader may never have held the record, and cannot know its retry then.
     const auto removal = c.partition.removals.upper_bound(first);
-    const std::size_t at = entry_at(c.partition.ghost, again);
-    if (removal != c.partition.removals.end()) {
-      if (at == c.partition.ghost.size()) return Excuse::kRemoved;
-      const LogEntry retry = c.partition.ghost[at];
-      if (removal->second <= retry.event &&
-          !c.state.sends().leader_saw(c.partition.ref, retry.leader_epoch, first))
-        return Excuse::kRemoved;
+    const std::size_t retry = entry_at(c.partition.ghost, again);
+    if (removal != c.partition.removals.end() &&
+        (retry == c.partition.ghost.size() ||
+         (removal->second <= c.partition.ghost[retry].event &&
+          !c.state.sends().leader_knew(c.partition, first, c.partition.ghost[retry])))) {
+      return Excuse::kRemoved;
     }
     const auto excuse = out_of_sequence(c.state, c.partition, again);
     return excuse ? excuse : out_of_sequence(c.state, c.partition, first);

@@ -63,6 +63,11 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
         leader->partition_epoch > partition.partition_epoch &&
         findings.excuse(property(), Excuse::kUnreportedChange, {at.event, partition.ref}))
       return;
+    // As in Kafka, a leader cannot tell that a follower has diverged below the leader's log start.
+    if (replica.log_end <= partition.ghost_start &&
+        findings.excuse(property(), Excuse::kRemoved,
+                        {at.event, partition.ref, partition.agreement(replica)}))
+      return;
     report(findings, at,
            {fmt::format("{} holds records in {} that differ from the committed ones",
                         name_of(replica.id), name_of(partition.ref)),

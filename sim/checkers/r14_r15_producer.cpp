@@ -74,8 +74,7 @@ class ProducerChecker : public CheckerOf<Self> {
     // `earlier` is where the batch stands with which this one conflicts. A leader that never held
     // a removed batch cannot know of it.
     [[nodiscard]] bool excused(const Property& property, Offset earlier) const {
-      if (earlier < partition.ghost_start &&
-          !state.sends().leader_saw(partition.ref, entry.leader_epoch, earlier))
+      if (earlier < partition.ghost_start && !state.sends().leader_knew(partition, earlier, entry))
         return excused(property, Excuse::kRemoved);
       if (state.producer_expiry().explains(partition.ref, entry))
         return excused(property, Excuse::kExpiredProducer);

@@ -267,14 +267,24 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
                    fmt::format("a cleaner checkpoint of at most {}", compacted.value()),
                    fmt::format("{}", log.compacted_end().value())});
     const world::FileSystem& files = step.world.files(step.at.node);
-    const auto inode = files.find(log::join_path(log.identity().directory, log::kEpochCheckpoint));
+    const std::string path = log::join_path(log.identity().directory, log::kEpochCheckpoint);
+    const auto inode = files.find(path);
     if (!step.world.disk_idle(step.at.node) || inode == world::FileSystem::kNone) return;
     const Bytes bytes = files.file(inode).read(0, files.file(inode).size());
     const auto stored = log::EpochCache::decode(text_of(bytes.view()));
-    if (stored && stored.value() == log.epochs()) return;
+    if ((stored && stored.value() == log.epochs()) || has_flipped_bit(step, path, ref, findings))
+      return;
     tell(kLogMatchesFiles, step, ref, findings,
          {fmt::format("the leader-epoch-checkpoint of {} is outdated", name_of(ref)),
           epochs_text(log.epochs()), stored ? epochs_text(stored.value()) : "a damaged file"});
+  }
+  // The broker reads the file only when it starts, so the bit excuses nothing else.
+  static bool has_flipped_bit(const ServerStep& step, const std::string& path, PartitionRef ref,
+                              Findings& findings) {
+    const NodeState& node = step.state.node(step.at.node);
+    return node.rotten && std::ranges::count(node.rot, path, &world::Disk::Rot::path) > 0 &&
+           findings.excuse(kLogMatchesFiles, Excuse::kBitRot,
+                           {step.at.event, ref, {}, name_of(node.id)});
   }
   static std::string epochs_text(const log::EpochCache& epochs) {
     std::string text;
@@ -307,7 +317,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     for (const std::size_t at : chosen) {
       std::optional<Difference> wrong = compare(step, log, at);
       if (!wrong) wrong = compare_end(step, log, segments[at]);
-      if (!wrong) wrong = compare_aborted(step, log, segments[at]);
+      if (!wrong) wrong = compare_aborted(step, log, segments[at], findings);
       if (!wrong) continue;
       Words words{fmt::format("segment {} of {} differs from what its broker knows of it",
                               segments[at].base.value(), name_of(partition.ref)),
@@ -319,16 +329,21 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
 
   // A restart believes the file of a rolled segment.
   static std::optional<Difference> compare_aborted(const ServerStep& step, const log::Log& log,
-                                                   const log::Segment& segment) {
+                                                   const log::Segment& segment,
+                                                   Findings& findings) {
     const world::FileSystem& files = step.world.files(step.at.node);
-    const auto inode =
-        files.find(log::file_path(log.identity().directory, segment.base, log::kAbortedSuffix));
+    const std::string path =
+        log::file_path(log.identity().directory, segment.base, log::kAbortedSuffix);
+    const auto inode = files.find(path);
     if (&segment == &log.segments().active() || inode == world::FileSystem::kNone ||
         !step.world.disk_idle(step.at.node))
       return std::nullopt;
     const Bytes stored = files.file(inode).read(0, files.file(inode).size());
     const Bytes known = segment.aborted.encode();
     if (std::ranges::equal(stored.view(), known.view())) return std::nullopt;
+    if (stored.size() == known.size() &&
+        has_flipped_bit(step, path, log.identity().partition, findings))
+      return std::nullopt;
     return Difference{
         fmt::format("a .txnindex with its {} bytes of aborted transactions", known.size()),
         fmt::format("another one of {} bytes", stored.size()), stored.size() != known.size()};

@@ -118,16 +118,6 @@ ContentNumber Sends::appended(std::uint64_t event, const note::Appended& note) {
   return number;
 }
 
-void Sends::became_leader(NodeIndex node, PartitionRef partition, LeaderEpoch epoch) {
-  Offset& from = seen_from_[{partition, epoch}];
-  from = std::max(from, loaded_[{node, partition}]);
-}
-
-bool Sends::leader_saw(PartitionRef partition, LeaderEpoch epoch, Offset offset) const {
-  const auto from = seen_from_.find({partition, epoch});
-  return from != seen_from_.end() && from->second <= offset;
-}
-
 // A log that was cut at either end since the last time is read anew.
 void Sends::read_on(Scan& scan, const PartitionState& partition, const ReplicaState& leader) const {
   const LogEntries& log = leader.entries;
@@ -181,6 +171,7 @@ void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAns
       code != protocol::ErrorCode::kUnknownProducerId) {
     return;
   }
+  last_refused_[note.partition] = event;
   std::vector<Refusal>& refused = refused_[note.partition];
   const Offset loaded = loaded_[{node, note.partition}];
   if (partition == nullptr || leader == nullptr) return;
@@ -216,6 +207,16 @@ void Sends::failed(NodeIndex node, std::uint64_t event, const note::BatchFailed&
   batch->failed = event;
   if (static_cast<protocol::ErrorCode>(note.error) == protocol::ErrorCode::kRequestTimedOut) return;
   if (batch->idempotent) refused_[note.partition].push_back({event, node});
+}
+
+bool Sends::leader_knew(const PartitionState& partition, Offset earlier,
+                        const LogEntry& later) const {
+  const std::size_t first = entry_at(partition.ghost, earlier);
+  if (later.sent == kNoContent || first == partition.ghost.size() ||
+      partition.ghost[first].leader_epoch != later.leader_epoch)
+    return false;
+  const auto refused = last_refused_.find(partition.ref);
+  return refused == last_refused_.end() || refused->second < at(partition.ref, later.sent).event;
 }
 
 bool Sends::sent_anew(PartitionRef partition, const SentBatch& batch) const {

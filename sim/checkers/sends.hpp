@@ -20,6 +20,7 @@
 
 namespace logarium::checkers {
 
+struct LogEntry;
 struct PartitionState;
 struct ReplicaState;
 
@@ -36,10 +37,6 @@ class Sends {
   void reloaded(NodeIndex node, PartitionRef partition, Offset end) {
     loaded_[{node, partition}] = end;
   }
-  void became_leader(NodeIndex node, PartitionRef partition, LeaderEpoch epoch);
-  // Whether the leader of the epoch appended the offset after it last read its producers from disk.
-  // It then remembers the batch's producer, also when the batch has been removed.
-  [[nodiscard]] bool leader_saw(PartitionRef partition, LeaderEpoch epoch, Offset offset) const;
   // `leader` is the answering node's replica; both are null when it has none. Where records have
   // been removed, a producer's first ones may have been among them.
   void answered(NodeIndex node, std::uint64_t event, const note::ProduceAnswered& note,
@@ -73,6 +70,11 @@ class Sends {
   //    in partitions without records only: once another producer's are there, it may begin so after
   //    it was refused).
   [[nodiscard]] bool sent_anew(PartitionRef partition, const SentBatch& batch) const;
+
+  // Whether one leader wrote `later` and the batch at `earlier`, and no leader has refused a
+  // sequence since `later` was sent. It knew that batch then, also if the log had dropped it.
+  [[nodiscard]] bool leader_knew(const PartitionState& partition, Offset earlier,
+                                 const LogEntry& later) const;
 
   // The content of the batch from which this one was split.
   [[nodiscard]] std::optional<std::uint64_t> whole_of(std::uint64_t content) const {
@@ -117,8 +119,8 @@ class Sends {
   std::map<PartitionRef, std::map<NodeIndex, Scan>> scans_;      // by leader
   std::vector<std::uint64_t> counts_;                            // by producer: how many it sent
   std::map<std::pair<NodeIndex, PartitionRef>, Offset> loaded_;  // see reloaded()
-  std::map<std::pair<PartitionRef, LeaderEpoch>, Offset> seen_from_;   // see leader_saw()
-  std::map<PartitionRef, std::vector<Refusal>> refused_;               // in order of their events
+  std::map<PartitionRef, std::vector<Refusal>> refused_;         // in order of their events
+  std::map<PartitionRef, std::uint64_t> last_refused_;           // the event, for any producer
   std::vector<std::pair<note::BatchAcked, std::uint64_t>> unwritten_;  // with their events
   std::map<std::uint64_t, std::uint64_t> wholes_;                      // see whole_of()
   // Who has written since a leader without any records refused a batch.

@@ -177,6 +177,11 @@ void add_full_disk(Outcome& outcome, const Run& run) {
   if (full->deleted_share >= RetentionClues::FullDisk::kNotableShare)
     parts.push_back(fmt::format("{} % were deleted files that wait for file.delete.delay.ms",
                                 full->deleted_share));
+  if (full->stray_share >= RetentionClues::FullDisk::kNotableShare)
+    parts.push_back(
+        fmt::format("{} % were stray replicas, which were deleted or moved while the broker was "
+                    "down and which it keeps",
+                    full->stray_share));
   if (full->topic_share >= RetentionClues::FullDisk::kNotableShare)
     parts.push_back(fmt::format(
         "{} % belonged to topic {}{}", full->topic_share, full->topic,

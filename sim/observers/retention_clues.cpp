@@ -15,21 +15,30 @@ namespace {
 
 constexpr std::int64_t kSkewMs = kNotableSkew.whole_ms();
 
-std::int64_t deleted_bytes(const world::FileSystem& files) {
-  const std::string erased = std::string(log::kEraseSuffix) + '/';
+template <class Fits>
+std::int64_t bytes_of_files(const world::FileSystem& files, Fits fits) {
   std::int64_t out = 0;
   for (const std::string& path : files.files()) {
-    if (path.ends_with(log::kDeletedSuffix) || path.find(erased) != std::string::npos)
-      out += files.file(files.find(path)).size() * files.weight(files.find(path));
+    if (fits(path)) out += files.file(files.find(path)).size() * files.weight(files.find(path));
   }
   return out;
+}
+
+bool is_stray_file(const std::string& path) {
+  return path.contains(std::string(log::kStraySuffix) + '/');
+}
+
+bool is_deleted_file(const std::string& path) {
+  return !is_stray_file(path) && (path.ends_with(log::kDeletedSuffix) ||
+                                  path.contains(std::string(log::kEraseSuffix) + '/'));
 }
 
 std::optional<RetentionClues::FullDisk> full_disk_of(const Scene& scene, NodeIndex broker) {
   const world::FileSystem& files = scene.world.files(broker);
   const std::int64_t used = files.used_bytes();
   if (used <= scene.driver.plan().model.disk.capacity.value() / 10 * 9) return std::nullopt;
-  RetentionClues::FullDisk out{broker, 100 * deleted_bytes(files) / used};
+  RetentionClues::FullDisk out{broker, 100 * bytes_of_files(files, is_deleted_file) / used,
+                               100 * bytes_of_files(files, is_stray_file) / used};
   struct Stored {
     std::int64_t bytes = 0, future_ms = 0, unrolled = 0;
   };

@@ -21,7 +21,8 @@ struct RetentionClues {
     static constexpr std::int64_t kNotableShare = 10;
     NodeIndex broker;
     std::int64_t deleted_share = 0;  // files that wait for file.delete.delay.ms
-    std::string topic = {};          // the largest
+    std::int64_t stray_share = 0;
+    std::string topic = {};  // the largest
     std::int64_t topic_share = 0;
     bool future = false;    // an oldest segment of that topic has a timestamp ahead of the clock
     bool unrolled = false;  // most of it is in active segments that are beyond a retention limit

@@ -139,6 +139,8 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
                        ? "all faults end, and producers stop"
                        : "faults end for a majority of the servers, and producers stop",
                    Happening::Kind::kHeal});
+    for (const auto& [node, how] : run.driver().unhealed())
+      out.push_back({*healed, fmt::format("{} is {} from now on", run.world().name(node), how)});
   }
   std::stable_sort(out.begin(), out.end(),
                    [](const auto& a, const auto& b) { return a.at < b.at; });

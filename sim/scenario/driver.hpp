@@ -176,6 +176,10 @@ class Driver final : public world::Observer {
   [[nodiscard]] std::uint64_t faults_applied() const { return realised_.size(); }
   // Whether the plan keeps the fault budget, and no power loss of the whole site has exceeded it.
   [[nodiscard]] bool kept_budget() const;
+  // The servers that a heal of the quorum has left "down", "paused" or "isolated".
+  [[nodiscard]] const std::map<world::NodeIndex, std::string_view>& unhealed() const {
+    return unhealed_;
+  }
   // Faults whose trigger has fired, one that is being applied included.
   [[nodiscard]] std::uint64_t strikes() const { return strikes_; }
   // How often a note of this kind came (by its index), for expect.happened.
@@ -297,7 +301,8 @@ class Driver final : public world::Observer {
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;
   Shutdowns shutdowns_;
-  std::set<world::NodeIndex> away_;      // members of groups: left, or not come yet
+  std::set<world::NodeIndex> away_;  // members of groups: left, or not come yet
+  std::map<world::NodeIndex, std::string_view> unhealed_;
   std::set<world::NodeIndex> on_leave_;  // members that left `for` a while
   std::set<world::NodeIndex> revived_;   // servers that gave up once all was healed
   std::array<std::uint64_t, kNoteKindsMax> notes_seen_{}, notes_at_ready_{};

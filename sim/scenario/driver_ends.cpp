@@ -223,7 +223,8 @@ void Driver::heal(world::World& world) {
   });
   for (const auto& [key, running] : running_) {
     const Fault& fault = plan_->model.faults[running.fault];
-    if (fault.until && !fault.lasts) outcomes_[running.fault].never_ended = true;
+    if (fault.until && !fault.lasts && progress(world, running.fault).on)
+      outcomes_[running.fault].never_ended = true;
   }
   end_those(world, [this](const Running& running) {
     const auto* operation = plan_->model.faults[running.fault].action.as<faults::AdminFault>();
@@ -285,13 +286,18 @@ void Driver::heal_quorum(world::World& world) {
            without(hit.from, roster_->servers) != hit.from &&
            without(hit.to, roster_->servers) != hit.to;
   };
+  const bool isolates = std::ranges::any_of(running_, splits_servers);
   for (const NodeIndex node : rest) {
-    if (world.paused(node)) paused.insert(node);
+    if (isolates) unhealed_[node] = "isolated";
+    if (world.state(node) != world::ProcessState::kUp) unhealed_[node] = "down";
+    if (!world.paused(node)) continue;
+    paused.insert(node);
+    unhealed_[node] = "paused";
   }
   world.end_all_faults();
   for (const NodeIndex node : paused) world.pause(node);
   start_down_nodes(world, rest);
-  if (rest.empty() || std::ranges::none_of(running_, splits_servers)) return;
+  if (rest.empty() || !isolates) return;
   world::LinkFault cut;
   cut.from.assign(rest.begin(), rest.end());
   Random none;

@@ -3,6 +3,7 @@
 Finds the program in $LOGARIUM."""
 
 import json
+import re
 import unittest
 
 from verdict_test import call, member, producer, run
@@ -72,6 +73,12 @@ class Members(unittest.TestCase):
         self.assertIn('15.0 s  leave members(g)[0]: w-2', text)
         self.assertIn('32.0 s  pause members(g)[0]: w-1', text)
 
+    def test_a_heal_of_the_members_ends_their_leave(self):
+        result = run(strict=True, clients=[SLOW, member(count=2)], faults=[
+            {'at': '5s', 'for': '20s', 'leave': 'members(g)'}, {'at': '7s', 'heal': 'members(g)'}])
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertLess(result['counts']['seconds without reads'], 10)
+
 
 class Ends(unittest.TestCase):
     def test_an_instant_fault_cannot_be_ended(self):
@@ -90,6 +97,14 @@ class Ends(unittest.TestCase):
             self.assertIn('case: pass', text)
             self.assertEqual('its `until` never came' in text, noted, text)
 
+    def test_a_fault_that_has_ended_otherwise_needs_no_until(self):
+        never = {'until': {'isr': 't-0', 'size': 1}}
+        error = {'api': 'Produce', 'error': 'NOT_LEADER_OR_FOLLOWER', 'count': 2}
+        for faults in ([{'at': '5s', 'error code': error, **never}],
+                       [{'at': '5s', 'crash': 'broker(1)', **never},
+                        {'at': '10s', 'restart': 'broker(1)'}]):
+            self.assertNotIn('never came', timeline(clients=[SLOW], faults=faults))
+
     def test_a_heal_of_the_quorum_keeps_only_a_partition_between_servers(self):
         for fault, isolates in (({'latency': {'from': 'client(p-1)', 'by': '1ms'}}, False),
                                 ({'cut': {'from': 'client(p-1)', 'to': 'controllers'}}, False),
@@ -97,6 +112,13 @@ class Ends(unittest.TestCase):
             result = run(clients=[SLOW, member(start='9s')], faults=[{'at': '9900ms', **fault}],
                          phases=[{'chaos': '10s'}, {'heal': 'quorum'}, {'quiesce': '40s'}])
             self.assertEqual(result['counts']['isr changes'] > 0, isolates, fault)
+            self.assertEqual(json.dumps(result).count('is isolated from now on'), 2 * isolates)
+
+    def test_a_heal_of_the_quorum_names_the_server_that_stays_down(self):
+        text = timeline(clients=[SLOW], faults=[{'at': '5s', 'crash': 'brokers'}],
+                        phases=[{'chaos': '10s'}, {'heal': 'quorum'}, {'quiesce': '40s'}])
+        (down,) = re.findall(r'10.0 s  (broker-\d) is down from now on', text)
+        self.assertEqual((text.count('is unfenced'), text.count(f'{down} is unfenced')), (2, 0))
 
 
 class Values(unittest.TestCase):

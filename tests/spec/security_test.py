@@ -45,6 +45,12 @@ class Security(unittest.TestCase):
             "off": ["authorize-requests"]}).stdout)
         self.assertNotIn("A1", run(*case).stdout)
 
+    def test_a1_allows_offset_fetches_that_serve_no_group(self):
+        deny = {"at": "1s", "add acl": {"user": "*", "deny": "describe", "group": "*"}}
+        for seed in range(1, 4):
+            done = run({"protocol": "sasl-ssl"}, [SHOP], [deny], fuzzers=1, seed=seed)
+            self.assertNotIn("A1", done.stdout)
+
     def test_a_quota_needs_a_client_with_its_user_and_client_id(self):
         for names, reaches in (({"user": "shop"}, True), ({"user": "reader"}, False),
                                ({"user": "reader", "client.id": "shop-1"}, False),

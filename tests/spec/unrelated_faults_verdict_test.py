@@ -39,6 +39,55 @@ class Replication(unittest.TestCase):
                          rules={'off': ['truncate-producer-state']}, phases=phases('30s'))
             self.assertIn('R24', violated(result), file)
 
+    def test_a_later_leader_may_not_know_a_removed_batch(self):
+        late = {'from': 'clients', 'api': 'Produce', 'messages': 'response', 'by': '30s', 'count': 1}
+        result = run(topics=[{'name': 't', 'assignment': [[1]]}],
+                     clients=[producer(rate='1/s', config={'request.timeout.ms': 10000})],
+                     faults=[{'at': '1500ms', 'for': '20s', 'latency': late},
+                             {'at': '2500ms', 'delete records': 't-0'},
+                             {'at': '3s', 'reassign': {'partition': 't-0', 'replicas': [1, 2]}},
+                             {'at': '8s', 'delete records': 't-0'},
+                             {'at': '9s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}])
+        self.assertEqual(violated(result), set())
+        self.assertGreater(result['counts']['stored twice'], 0)
+
+    def test_a_follower_may_have_diverged_below_the_log_start(self):
+        config = {'broker.session.timeout.ms': 3000, 'log.initial.task.delay.ms': 0,
+                  'log.retention.check.interval.ms': 1000}
+        result = run(
+            cluster={'controllers': 1, 'config': config}, clients=[producer(rate='10/s')],
+            topics=[{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'retention.ms': 100}}],
+            faults=[{'at': '1s', 'cut': {'from': 'broker(1)', 'to': 'servers'}},
+                    {'at': '1s', 'filter': {'api': 'Produce', 'messages': 'response'}},
+                    {'at': '2s', 'crash': 'broker(1)'},
+                    {'when': {'became leader': 't-0'},
+                     'reassign': {'partition': 't-0', 'replicas': [1]}},
+                    {'when': {'log start moved': 't-0', 'nth': 2}, 'power loss': 'broker(2)'}],
+            phases=phases('5s'), seed=71)
+        self.assertEqual(violated(result), set())
+        self.assertIn('removed-records', result['properties']['R1']['excuses'])
+
+    def test_a_file_with_a_flipped_bit_is_not_the_brokers_fault(self):
+        client = producer(rate='10/s', aborts='50%', **{'transaction duration': '200ms'})
+        for file in 'leader-epoch-checkpoint', '*.txnindex':
+            rot = {'target': 'broker(1)', 'path': f'logs/t-0/{file}'}
+            results = [run(topics=[{'name': 't', 'config': {'segment.ms': 2000}}], seed=seed,
+                           clients=[client], faults=[{'at': '5s', 'bit rot': rot}],
+                           phases=phases('10s')) for seed in range(1, 7)]
+            self.assertEqual([violated(one) for one in results], [set()] * 6)
+            self.assertTrue(any(one['properties']['R26']['excused'] for one in results), file)
+
+    def test_a_stray_replica_takes_space(self):
+        for down, named in ('15s', True), ('5s', False):
+            text = call(['run'], {
+                'topics': [{'name': 't', 'partitions': 2}], 'disk': {'capacity': '5MiB'},
+                'cluster': {'config': {'log.segment.delete.delay.ms': 100}},
+                'clients': [producer(**{'value size': '2KiB'})],
+                'faults': [{'at': '10s', 'crash': 'broker(3)', 'for': down},
+                           {'at': '20s', 'delete topic': 't'},
+                           {'at': '21s', 'create topic': {'name': 't'}}]}).stdout
+            self.assertEqual('% were stray replicas' in text, named, text)
+
     def test_an_election_before_the_first_record_excuses_no_loss(self):
         cut = {'from': 'leader(t-0)', 'to': 'follower(t-0)'}
         result = run(
