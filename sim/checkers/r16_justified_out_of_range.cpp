@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/note_group.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/protocol/error_code.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -19,7 +21,8 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
  public:
   [[nodiscard]] Property property() const override { return kJustifiedOutOfRange; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::OutOfRange, note::PositionReset, note::PositionFromCommit>();
+    return NoteSet::of<note::OutOfRange, note::PositionReset, note::PositionFromCommit,
+                       note::ErrorInjected>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
@@ -47,6 +50,12 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
               "OFFSET_OUT_OF_RANGE", partition != nullptr ? records_of(*partition) : Origin{}});
       return;
     }
+    if (const auto* injected = note.get_if<note::ErrorInjected>()) {
+      if (static_cast<protocol::ErrorCode>(injected->error) ==
+          protocol::ErrorCode::kOffsetOutOfRange)
+        injected_ = Cause{at.event, at.time, at.node, "a fault injected OFFSET_OUT_OF_RANGE"};
+      return;
+    }
     if (const auto* read = note.get_if<note::PositionFromCommit>()) {
       from_commits_.emplace(at.node, read->partition);
       return;
@@ -71,12 +80,15 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
         (partition->rewritten(reset.from) &&
          std::max(partition->retained_from(at.event), partition->compacted_below) > reset.from);
     if (lost && findings.excuse(property(), Excuse::kLostRecords, scope)) return;
+    Origin origin;
+    if (injected_ && injected_->event > since) origin.causes.push_back(*injected_);
     report(findings, at,
            {fmt::format("a consumer of {} was reset although its position was within the log",
                         name_of(reset.partition)),
             fmt::format("to continue at offset {}", reset.from.value()),
             fmt::format("reset to {}; records from {} to {} were committed", reset.to.value(),
-                        partition->ghost_start.value(), partition->ghost_end.value())});
+                        partition->ghost_start.value(), partition->ghost_end.value()),
+            std::move(origin)});
   }
 
  private:
@@ -104,6 +116,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   std::map<std::pair<PartitionRef, Offset>, std::uint64_t> refused_;
   std::map<std::pair<NodeIndex, PartitionRef>, std::uint64_t> last_resets_;  // events
   std::set<std::pair<NodeIndex, PartitionRef>> from_commits_;
+  std::optional<Cause> injected_;  // the last one
 };
 
 }  // namespace

@@ -338,26 +338,26 @@ class Compaction final : public CheckerOf<Compaction> {
     gone_[key].insert(tombstone);
     if (at_leader) gone_at_leader_[key] = std::max(gone_at_leader_[key], tombstone);
   }
+  void judge_damage(const ClusterState& state, const note::SegmentCompacted& one,
+                    const ClusterState::At& at, Findings& findings) const {
+    const NodeState& node = state.node(at.node);
+    const PartitionState& partition = *state.find(one.partition);
+    if (node.rotten || partition.misled()) {
+      findings.excuse(kCompaction, Excuse::kBitRot,
+                      {at.event, one.partition, one.base, name_of(node.id)});
+      return;
+    }
+    tell(partition, at, findings, one, "whole batches with valid checksums", "a damaged segment");
+  }
   void compare(const ClusterState& state, const world::World& world, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
     const PartitionState& partition = *state.find(one.partition);
     CleanedSegments cleaned(state, at.node, log);
-    const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
-    if (!sound && !state.node(at.node).rotten && !partition.misled()) {
-      report(findings, at,
-             {fmt::format("the log cleaner of {} left a segment of {} that cannot be read",
-                          name_of(state.node(at.node).id), name_of(one.partition)),
-              "whole batches with valid checksums",
-              fmt::format("a damaged segment at offset {}", one.base.value())});
-      return;
-    }
+    const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     // No CRC covers a batch's offset and length.
-    if (!sound || serves_rot(state, world, one.partition, at.node)) {
-      findings.excuse(kCompaction, Excuse::kBitRot,
-                      {at.event, one.partition, one.base, name_of(state.node(at.node).id)});
-      return;
-    }
+    if (!sound || serves_rot(state, world, one.partition, at.node))
+      return judge_damage(state, one, at, findings);
     const KeptRecords &before = cleaned.before, &after = cleaned.after;
     remember_versions(state, one, log.log_start(), before);
     // KIP-534: a tombstone's time runs from the start of the pass that met it.

@@ -147,6 +147,7 @@ std::map<std::int64_t, std::int64_t> broker_values(const scenario::Cluster& clus
   std::map<std::int64_t, std::int64_t> out;
   for (const std::int64_t id : scenario::broker_ids(cluster))
     out[id] = scenario::config_number(cluster.config, name, otherwise);
+  if (scenario::is_cluster_wide(cluster, name)) return out;
   for (const scenario::BrokerOverride& one : cluster.per_broker) {
     if (const auto own = out.find(one.broker); own != out.end())
       own->second = scenario::config_number(one.config, name, own->second);

@@ -217,7 +217,7 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
       outcome.counts.at("faults") > 0)
     out.push_back({"not judged: \"read back\"", "a sample may miss a loss; run with --sample 1"});
   for (const std::string& what : expect.happened) {
-    if (!run.driver().happened(run.world(), what)) out.push_back({"expected to happen", what});
+    if (!run.driver().happened(what)) out.push_back({"expected to happen", what});
   }
   for (const IdleFault& idle : outcome.idle_faults) {
     if (idle.required) out.push_back({to_string(idle)});

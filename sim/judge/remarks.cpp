@@ -371,7 +371,7 @@ void add_notices(Outcome& outcome, const Run& run) {
         fmt::format("{} faults were skipped, because they would exceed the fault budget", spared));
   }
   for (const std::string& what : model.expect.happened) {
-    if (run.driver().happened(run.world(), what) && !run.driver().happened(run.world(), what, true))
+    if (run.driver().happened(what) && !run.driver().happened(what, true))
       outcome.remarks.push_back(
           fmt::format("\"{}\" happened only while the cluster started", what));
   }

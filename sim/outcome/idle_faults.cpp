@@ -121,7 +121,7 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if ((vague || never_done(run, i)) && effective.contains(name)) {
       if (!needed) continue;
       if (!fault.optional && fault.at) name += " at " + to_string(fault.at->duration());
-    } else if (origins.contains(fault.origin)) {
+    } else if (fault.optional && fault.at && outcome.fired > 0 && effective.contains(name)) {
       name += " in some repetitions";
     }
     for (const Idle why : why_idle(run, i)) {

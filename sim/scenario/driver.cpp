@@ -317,11 +317,11 @@ void Driver::revive(world::NodeIndex node, Instant now) {
   if (serves && revived_.insert(node).second) plan_for(now, StartNode{node});
 }
 
-bool Driver::happened(const world::World& world, const std::string& what, bool since_ready) const {
+bool Driver::happened(const std::string& what, bool since_ready) const {
   bool is_label = false;
   for (std::size_t i = 0; i < outcomes_.size(); ++i) {
     if (plan_->model.faults[i].label != what) continue;
-    if (outcomes_[i].applied > 0 && progress(world, i).tally.hits > 0) return true;
+    if (outcomes_[i].applied > 0) return true;
     is_label = true;
   }
   for (std::size_t i = 0; i < note_kinds() && !is_label; ++i) {

@@ -187,8 +187,7 @@ class Driver final : public world::Observer {
   // Whether it is a client whose `start` is still to come.
   [[nodiscard]] bool starts_later(const world::World& world, world::NodeIndex node) const;
   // Whether what `expect.happened` names did: a note by its name, or a fault by its label.
-  [[nodiscard]] bool happened(const world::World& world, const std::string& what,
-                              bool since_ready = false) const;
+  [[nodiscard]] bool happened(const std::string& what, bool since_ready = false) const;
   [[nodiscard]] const std::vector<Realised>& realised() const { return realised_; }
   [[nodiscard]] const std::vector<LateAnswer>& late_answers() const { return late_answers_; }
   // The schedule as it happened, as a scenario with explicit times and nodes.

@@ -61,11 +61,6 @@ Nodes present(Nodes clients, const Situation& situation) {
   return clients;
 }
 
-Nodes without_leavers(Nodes nodes, const Situation& situation) {
-  std::erase_if(nodes, [&situation](NodeIndex node) { return situation.on_leave.contains(node); });
-  return nodes;
-}
-
 Nodes coordinator_of(std::string_view topic, const std::string& key, const Situation& situation) {
   Nodes out;
   const std::optional<PartitionRef> home = home_of(topic, key, situation.watch);
@@ -104,14 +99,8 @@ Nodes members_of(const Target& target, const Situation& situation) {
   }
   out = present(std::move(out), situation);
   if (!target.index) return out;
-  out = without_leavers(std::move(out), situation);
+  std::erase_if(out, [&situation](NodeIndex node) { return situation.on_leave.contains(node); });
   return *target.index < out.size() ? Nodes{out[*target.index]} : Nodes{};
-}
-
-Nodes candidates_of(const Target& drawn, const Situation& situation, Random& random) {
-  const Target& among = drawn.inner.front();
-  const Nodes all = nodes_of(among, situation, random);
-  return among.kind == TargetKind::kMembers ? without_leavers(all, situation) : all;
 }
 
 Nodes one_of(const Nodes& nodes, Random& random) {
@@ -155,7 +144,7 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
     case TargetKind::kMajority:
       return half_of_voters(true, situation, random);
     case TargetKind::kRandom:
-      return one_of(candidates_of(target, situation, random), random);
+      return one_of(nodes_of(target.inner.front(), situation, random), random);
     case TargetKind::kBrokers:
       return roster.brokers;
     case TargetKind::kControllers:
@@ -199,7 +188,7 @@ Nodes nodes_of(const std::vector<std::string>& targets, const Situation& situati
     Nodes some = nodes_of(target, situation, random);
     const auto is_taken = [&out](NodeIndex node) { return std::ranges::count(out, node) > 0; };
     if (target.kind == TargetKind::kRandom && std::ranges::any_of(some, is_taken)) {
-      some = candidates_of(target, situation, random);
+      some = nodes_of(target.inner.front(), situation, random);
       std::erase_if(some, is_taken);
       some = one_of(some, random);
     }

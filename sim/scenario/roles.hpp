@@ -24,7 +24,7 @@ struct Situation {
   const std::map<std::string, std::vector<world::NodeIndex>>& labels;
   // Members of groups that have left, or not come yet.
   const std::set<world::NodeIndex>& away;
-  // Members that have left `for` a while. Only a choice of one member passes them over.
+  // Members that have left `for` a while. Only the index of `members` passes them over.
   const std::set<world::NodeIndex>& on_leave;
   // Shuffled at their first use, so that `minority` and `majority` of one fault do not overlap.
   mutable std::vector<world::NodeIndex> voters = {};

@@ -190,7 +190,7 @@ std::optional<Network::Arrival> Network::on_connected(NetworkScope scope, const 
   End& near = connections_[pending.connection].ends[0];
   if (near.state != EndState::kOpening) return std::nullopt;
   if (blocked(near)) {
-    scope.counts.add(FaultKind::kCut);
+    links_.count_cut(near.link, scope.counts);
     retry_handshake(scope, PendingKind::kConnected, pending.connection, pending.retries);
     return std::nullopt;
   }
@@ -378,7 +378,7 @@ std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending&
   End& from = connection.ends[other(pending.side)];
   if (blocked(to) || to.overtaken > 0) {
     if (!links_.is_stream(to.link)) {
-      if (links_.cut(to.link)) scope.counts.add(FaultKind::kCut);
+      if (links_.cut(to.link)) links_.count_cut(to.link, scope.counts);
       return vanish();
     }
     hold(scope, pending.connection, pending.side, {frame, pending.hash, pending.origin});
@@ -482,7 +482,7 @@ std::optional<Network::Arrival> Network::on_close(NetworkScope scope, const Pend
   End& end = connection.ends[pending.side];
   if (!live(end)) return std::nullopt;
   if (pending.hash != kLocal && blocked(end)) {
-    scope.counts.add(FaultKind::kCut);
+    links_.count_cut(end.link, scope.counts);
     End& peer = connection.ends[other(pending.side)];
     // A FIN is retransmitted for a while. A reset is not, but the next message causes another.
     const bool fin = peer.state == EndState::kClosed || pending.retries > 0;

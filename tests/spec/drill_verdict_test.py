@@ -105,7 +105,8 @@ class Drill(Case):
             self.assertEqual('__transaction_state: too few' in text, min_isr == 2, text)
 
     def test_a_brokers_min_isr_puts_only_its_own_partitions_at_risk(self):
-        cluster = {'per broker': [{'broker': 2, 'config': {'min.insync.replicas': 2}}]}
+        cluster = {'elr': False,
+                   'per broker': [{'broker': 2, 'config': {'min.insync.replicas': 2}}]}
         text = report('disk', '--no-advice', '--for', '5s', cluster=cluster,
                       topics=[{'name': 't', 'assignment': [[1, 2], [2, 3], [3, 1]]}])
         self.assertIn('in       t-0, t-1\n', text)
@@ -452,8 +453,10 @@ class Drill(Case):
 
     def test_the_min_isr_of_one_broker_is_tested_while_it_leads(self):
         cluster = {'per broker': [{'broker': 1, 'config': {'min.insync.replicas': 3}}]}
-        text = report('broker', cluster=cluster, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}])
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]]}]
+        text = report('broker', cluster={**cluster, 'elr': False}, topics=topics)
         self.assertRegex(text, r'advice +min.insync.replicas=2\n +tested \(broker 2 lost')
+        self.assertNotIn('min.insync.replicas=3', report('broker', cluster=cluster, topics=topics))
 
     def test_a_fix_that_keeps_committed_records_with_acks_0_helps(self):
         text = report('broker', topics=[{'name': 't', 'replication.factor': 1}],

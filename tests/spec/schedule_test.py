@@ -125,7 +125,8 @@ class Values(unittest.TestCase):
     def test_a_disk_that_is_slower_by_nothing_is_as_fast_as_before(self):
         def slowed(**keys):
             return run(clients=[SLOW], disk={'write latency': '5ms'}, phases=[{'chaos': '5s'}],
-                       faults=[{'label': 'd', 'at': '0s', 'disk slow': {'target': 'brokers', **keys}}])
+                       faults=[{'label': 'd', 'at': '0s',
+                                'disk slow': {'target': 'brokers', **keys}}])
         self.assertEqual(notes(slowed(by='0s')), {'d': 'it adds no delay'})
         self.assertLess(slowed(by='0s')['counts']['median write latency'], 30)
         self.assertGreater(slowed()['counts']['median write latency'], 100)
@@ -137,12 +138,16 @@ class Values(unittest.TestCase):
                              faults=[{'at': '1s', 'crash': targets}])
                 self.assertEqual(result['counts']['crash'], 2)
 
-    def test_a_fault_that_matched_no_message_has_not_happened(self):
-        for nth, happened in (3, True), (100_000, False):
-            result = run(clients=[SLOW], phases=[{'chaos': '5s'}], expect={'happened': ['drop']},
-                         faults=[{'label': 'drop', 'at': '1s',
-                                  'filter': {'api': 'Produce', 'nth': nth, 'count': 1}}])
-            self.assertEqual(result['as_expected'], happened)
+    def test_a_partition_that_swallows_only_a_reset_has_an_effect(self):
+        cut = {'label': 'c', 'at': '2s', 'for': '5s',
+               'cut': {'from': 'client(consumer-1)', 'to': 'servers'}}
+        crash = {'at': '2s', 'for': '1s', 'crash': 'broker(1)'}
+        for faults, idle in ([cut, crash], []), ([cut], ['c']):
+            result = run(topics=[{'name': 't', 'assignment': [[1, 2]]}], faults=faults,
+                         clients=[producer(records=1),
+                                  {'consumer': {'assign': 't',
+                                                'config': {'fetch.max.wait.ms': 20000}}}])
+            self.assertEqual(list(notes(result)), idle)
 
 
 if __name__ == '__main__':

@@ -38,7 +38,8 @@ def denying(user, operation, **resource):
 class Security(unittest.TestCase):
     def test_a1_covers_the_search_for_a_coordinator(self):
         late = {"consumer": {**MEMBER["consumer"], "start": "11s"}}
-        case = {"protocol": "sasl-ssl"}, [SHOP, late], [denying("member", "describe", group="billing")]
+        deny = denying("member", "describe", group="billing")
+        case = {"protocol": "sasl-ssl"}, [SHOP, late], [deny]
         done = run(*case, rules={"off": ["authorize-requests"]})
         self.assertIn("served a FindCoordinator request", done.stdout)
         self.assertIn("served a OffsetFetch request", run(*case, "--json", rules={

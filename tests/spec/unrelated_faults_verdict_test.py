@@ -40,7 +40,8 @@ class Replication(unittest.TestCase):
             self.assertIn('R24', violated(result), file)
 
     def test_a_later_leader_may_not_know_a_removed_batch(self):
-        late = {'from': 'clients', 'api': 'Produce', 'messages': 'response', 'by': '30s', 'count': 1}
+        late = {'from': 'clients', 'api': 'Produce', 'messages': 'response', 'by': '30s',
+                'count': 1}
         result = run(topics=[{'name': 't', 'assignment': [[1]]}],
                      clients=[producer(rate='1/s', config={'request.timeout.ms': 10000})],
                      faults=[{'at': '1500ms', 'for': '20s', 'latency': late},
@@ -118,7 +119,8 @@ class Replication(unittest.TestCase):
     def test_with_the_elr_the_clusters_min_isr_holds_for_every_broker(self):
         def case(elr):
             own = [{'broker': 1, 'config': {'min.insync.replicas': 1}}]
-            return {'cluster': {'elr': elr, 'config': {'min.insync.replicas': 2}, 'per broker': own},
+            return {'cluster': {'elr': elr, 'config': {'min.insync.replicas': 2},
+                                'per broker': own},
                     'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'phases': phases('20s'),
                     'clients': [producer(rate='20/s')],
                     'faults': [{'at': '1s', 'stop': ['broker(2)', 'broker(3)']}]}
@@ -127,6 +129,14 @@ class Replication(unittest.TestCase):
             self.assertEqual(violated(result), set())
             self.assertEqual(result['counts']['seconds without writes'] > 15, elr)
             self.assertEqual('has no effect' in call(['run'], case(elr)).stdout, elr)
+
+
+class Consumers(unittest.TestCase):
+    def test_a_reset_names_the_error_that_was_injected(self):
+        error = {'api': 'Fetch', 'error': 'OFFSET_OUT_OF_RANGE', 'from': 'clients', 'count': 1}
+        text = call(['run'], {'clients': [producer(), {'consumer': {'assign': 't'}}],
+                              'faults': [{'at': '2s', 'error code': error}]}).stdout
+        self.assertRegex(text, r'(?s)R16 .*causes:\n +2.0\d\d s .* a fault injected OFFSET_OUT')
 
 
 class Producers(unittest.TestCase):
@@ -150,7 +160,8 @@ class Groups(unittest.TestCase):
         newer = {'group.protocol': 'consumer'}
         result = run(cluster={'config': {'group.consumer.assignors': 'range,uniform'}},
                      topics=[{'name': 't', 'partitions': 4}, {'name': 'u', 'partitions': 2}],
-                     clients=[producer(rate='5/s'), member(topics=['t', 'u'], count=5, config=newer)])
+                     clients=[producer(rate='5/s'),
+                              member(topics=['t', 'u'], count=5, config=newer)])
         self.assertEqual(result['verdict'], 'pass')
 
     def test_a_partition_between_two_owners_is_read_up_to_its_commit(self):

@@ -416,20 +416,25 @@ TEST_CASE("K2: a record that was acknowledged with acks=1 and committed is to be
   CHECK(c.s.count("K2") == 1);
 }
 
-TEST_CASE("K4: retention excuses a duplicate only when it came before the retry") {
+TEST_CASE("K4: retention excuses a duplicate only before the retry, and only at a later leader") {
   Clients c;
   c.send(1);
   const auto retain = [&c] {
     c.s.tell(0, note::LogStartMoved{kOrders, Offset(1), note::StartCause::kRetention});
   };
   const bool before = GENERATE(false, true);
+  const int epoch = GENERATE(0, 1);
   if (before) retain();
-  c.s.replicate(11);
-  c.s.raise(0, 2);
+  if (epoch > 0) {
+    c.s.commit(1, epoch, 1);
+    c.s.become(0, epoch, 1);
+  }
+  c.s.replicate(11, epoch);
+  c.s.raise(0, 2, epoch);
   if (!before) retain();
   c.poll(0, {0, 0});
   c.finish();
-  CHECK(c.s.count("K4") == (before ? 0 : 1));
+  CHECK(c.s.count("K4") == (before && epoch > 0 ? 0 : 1));
 }
 
 TEST_CASE("K4: a leader's restart excuses no duplicate of a batch that was written after it") {

@@ -34,7 +34,7 @@ TEST_CASE("a fault by event strikes the role that holds at that moment, and its 
   REQUIRE(run.driver.realised().size() == 2);
   CHECK(run.driver.realised()[0].nodes == run.driver.realised()[1].nodes);
   CHECK(run.driver.realised()[1].at - run.driver.realised()[0].at == seconds(3));
-  CHECK(run.driver.happened(run.built.world, "kill"));
+  CHECK(run.driver.happened("kill"));
 }
 
 TEST_CASE("a topic is made again each time that it was deleted, and its name is the newest one's") {

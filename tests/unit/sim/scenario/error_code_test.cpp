@@ -51,8 +51,8 @@ TEST_CASE("a refused producer sends again, and the fault ends when its time is o
   CHECK(within > 10);
   run.to_the_end();
   CHECK(answered(run) == within);
-  CHECK(run.driver.happened(run.built.world, "refuse"));
-  CHECK(run.driver.happened(run.built.world, "error injected"));
+  CHECK(run.driver.happened("refuse"));
+  CHECK(run.driver.happened("error injected"));
   CHECK(run.driver.realised().at(0).lasted == seconds(5));
   // 50 records a second for 15 seconds, none given up.
   CHECK(acked(run) > 700);
