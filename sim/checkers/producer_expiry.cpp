@@ -93,7 +93,12 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     // Most runs are too short for any id to expire, and need not search the log to know it.
     if (!batch.written_again && !write.expires(earliest_.unix_ms())) return;
     const std::optional<std::size_t> before = write.before_last();
-    if (!before) return;
+    if (!before) {
+      // The log may have dropped the producer's other batches, which are no older than a retry.
+      if (write.old_enough(leader.entries.size() - 1))
+        retries_.emplace(partition.ref, appended->leader_epoch, appended->base);
+      return;
+    }
     // After one such retry, those of the next batches are in sequence.
     const LogEntry previous = leader.entries[*before];
     const bool follows = previous.content != batch.content && explains(partition.ref, previous);

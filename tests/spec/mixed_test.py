@@ -17,7 +17,7 @@ from verdict_test import call
 
 # These meet races of Kafka's design that docs/reference/properties.md lists. The numbers change
 # with the list of chaos scenarios.
-KNOWN = {}  # the first violated property, by number
+KNOWN = {118: 'G5'}  # a static cooperative member misses a rebalance
 
 
 def judge(number):

@@ -52,6 +52,18 @@ class Replication(unittest.TestCase):
         self.assertEqual(violated(result), set())
         self.assertGreater(result['counts']['stored twice'], 0)
 
+    def test_a_leader_forgets_a_removed_batch_with_its_producer_id(self):
+        drop = {'from': 'brokers', 'to': 'clients', 'ways': 'one way', 'api': 'Produce',
+                'messages': 'response', 'silent': True, 'count': 1}
+        config = {'producer.id.expiration.ms': 2000,
+                  'producer.id.expiration.check.interval.ms': 250}
+        result = run(cluster={'config': config}, phases=phases('12s'),
+                     clients=[producer(config={'max.in.flight.requests.per.connection': 1,
+                                               'request.timeout.ms': 5000})],
+                     faults=[{'at': '3s', 'filter': drop}, {'at': '4s', 'delete records': 't-0'}])
+        self.assertEqual(violated(result), set())
+        self.assertEqual(list(result['properties']['R15']['excuses']), ['expired-producer-id'])
+
     def test_a_follower_may_have_diverged_below_the_log_start(self):
         config = {'broker.session.timeout.ms': 3000, 'log.initial.task.delay.ms': 0,
                   'log.retention.check.interval.ms': 1000}
