@@ -12,6 +12,7 @@
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/server/server_node.hpp"
+#include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
