@@ -10,6 +10,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/live/node_meters.hpp"
+#include "engine/log/paths.hpp"
 
 namespace logarium::live {
 namespace {
@@ -171,13 +172,13 @@ void NodeHost::on_timer() {
 void NodeHost::file(FileOp& effect) {
   ENSURE(disk_ != nullptr);
   // No note has the name of a replica whose topic the node does not know.
-  if (effect.kind == FileOpKind::kRename && effect.to.ends_with("-delete")) {
+  if (effect.kind == FileOpKind::kRename && effect.to.ends_with(log::kEraseSuffix)) {
     log_.limited(
         Level::kInfo, name_,
         fmt::format("deleting {}: the metadata does not assign this replica to this broker",
                     printable(effect.path)));
   }
-  if (effect.kind == FileOpKind::kRename && effect.to.ends_with("-stray")) {
+  if (effect.kind == FileOpKind::kRename && effect.to.ends_with(log::kStraySuffix)) {
     log_.limited(Level::kWarning, name_,
                  fmt::format("the metadata does not assign {} to this broker; it is kept as {}, "
                              "and no broker reads or deletes that",

@@ -274,7 +274,7 @@ class Authorization final : public CheckerOf<Authorization> {
             step.broker.acls.begin() + static_cast<std::ptrdiff_t>(pending.first_acls);
         if (operation == kFree || std::any_of(first, step.broker.acls.end(), allows)) continue;
         report(step.findings, {step.event.number, step.event.time, step.event.node},
-               {fmt::format("{} served a {} request of {} for {} {}, which its ACLs deny",
+               {fmt::format("{} served the {} request of {} for {} {}, which its ACLs deny",
                             step.world.name(step.event.node), protocol::api_of(request).name,
                             printable(caller->principal), kind, printable(name)),
                 "an authorization error", "no error"});

@@ -177,7 +177,9 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     for (const GroupPartition& partition : c.group.partitions) {
       const PartitionState* records = c.state.find(partition.ref);
       if (records == nullptr || records->deleted || is_given_up(c, records->promise.name)) continue;
-      const Offset next = read_to(c, partition, *records);
+      const std::optional<Offset> position = position_of(c, partition, *records);
+      // The next owner will begin at the committed offset.
+      const Offset next = position.value_or(partition.committed().value_or(Offset(-1)));
       if ((next < records->ghost_start || records->rewritten(next)) && never_resets(c, partition))
         continue;
       const TransactionLedger& ledger = c.state.transactions();
@@ -200,7 +202,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       tell(kLagDrains, moment_of(c.moment, c.members.front()), c.findings,
            {fmt::format("{} does not read {} to its end", c.group.text(), name_of(partition.ref)),
             fmt::format("all records below {}", records->ghost_end.value()),
-            fmt::format("its position is {}, {}", next.value(),
+            fmt::format("{}, {}", place_text(partition, position),
                         lasted_text(c.moment, since, c.bounds.progress)),
             causes_in(c.group, partition)});
       return;
@@ -253,16 +255,23 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       return member != nullptr && std::ranges::count(member->topics(), topic) == 0;
     });
   }
-  static Offset read_to(const Case& c, const GroupPartition& partition,
-                        const PartitionState& records) {
+  static std::optional<Offset> position_of(const Case& c, const GroupPartition& partition,
+                                           const PartitionState& records) {
     Offset next(-1);
     for (const Reader& reader : records.readers) {
       const bool runs =
           std::find(c.members.begin(), c.members.end(), reader.node) != c.members.end();
       if (runs && partition.owner(reader.node) != nullptr) next = std::max(next, reader.next);
     }
-    // The next owner will begin at the committed offset.
-    return next < Offset(0) ? partition.committed().value_or(next) : next;
+    return next < Offset(0) ? std::nullopt : std::optional(next);
+  }
+  static std::string place_text(const GroupPartition& partition, std::optional<Offset> position) {
+    if (position) return fmt::format("its position is {}", position->value());
+    const std::optional<Offset> committed = partition.committed();
+    return fmt::format("{}, and {}",
+                       partition.owners.empty() ? "it has no owner" : "its owner has no position",
+                       committed ? fmt::format("the committed offset is {}", committed->value())
+                                 : "no offset is committed");
   }
   static Instant last_written(const PartitionState& records) {
     Instant last{0};

@@ -90,7 +90,9 @@ void add_auto_created(const Run& run, std::vector<Happening>& out) {
 std::string fault_text(const scenario::Realised& fired, const Run& run) {
   constexpr std::size_t kNodesShown = 4;
   const scenario::Action& action = run.plan().model.faults[fired.fault].action;
-  const std::vector<NodeIndex>& nodes = !action->target.empty() ? fired.nodes
+  const bool of_nodes =
+      !action->target.empty() || action.descriptor().layer == scenario::Descriptor::Layer::kMember;
+  const std::vector<NodeIndex>& nodes = of_nodes                ? fired.nodes
                                         : !action->from.empty() ? fired.from
                                                                 : fired.to;
   std::string out = action_text(action);

@@ -11,13 +11,13 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/coordinator/state_topic.hpp"
 #include "sim/trace/database.hpp"
 
 namespace logarium::trace {
 namespace {
 
 constexpr std::int64_t kNodesMax = 1'000'000;
-constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
 
 struct ChunkPlace {
   std::uint64_t first = 0, events = 0;
@@ -202,7 +202,7 @@ Result<RunFileReader> RunFileReader::open(const std::string& path) {
   if (!info) return at(path, info.error().message);
   state->info = std::move(info).value();
   for (const auto& [id, name] : state->info.topics) {
-    state->groups = state->groups || name == kOffsetsTopic;
+    state->groups = state->groups || name == coordinator::kOffsetsTopic;
   }
   Result<std::vector<ChunkPlace>> places = read_places(state->database, state->info.events);
   if (!places) return at(path, places.error().message);

@@ -37,7 +37,8 @@ std::string rebalance_line(const GroupReport::Rebalance& one, Instant start, boo
 
 // A group's first rebalance is part of its start, unless it went wrong.
 std::size_t first_incident(const std::vector<GroupReport::Rebalance>& all) {
-  constexpr Duration kUsual = seconds(10);
+  // With Kafka's defaults, KIP-848 members need two heartbeats of 5 s to share their partitions.
+  constexpr Duration kUsual = seconds(11);
   return !all.empty() && all.front().end == "stable" && all.front().took < kUsual ? 1 : 0;
 }
 

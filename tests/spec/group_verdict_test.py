@@ -129,6 +129,22 @@ class FullGroup(Case):
         self.assertIn('GROUP_MAX_SIZE_REACHED', str(result))
 
 
+class Text(Case):
+    def report(self, *faults, **config):
+        return call(['run'], {'topics': [{'name': 't', 'partitions': 4}], 'faults': faults,
+                              'clients': [STEADY, member(name='w', count=2, config=config)]}).stdout
+
+    def test_the_start_of_a_kip_848_group_is_no_incident(self):
+        newer = {'group.protocol': 'consumer'}
+        self.assertNotIn('Rebalances of', self.report(**newer))
+        self.assertIn('Rebalances of',
+                      self.report({'at': '1s', 'for': '10s', 'pause': 'client(w-1)'}, **newer))
+
+    def test_a_join_names_its_members(self):
+        self.assertIn('join g: w-3, w-4',
+                      self.report({'at': '10s', 'join': {'group': 'g', 'members': 2}}))
+
+
 class DeadStaticMember(Case):
     def test_a_rebalance_drops_it_after_two_rebalance_timeouts_unless_its_session_is_shorter(self):
         """It dies at 10 s, and another member joins at 12 s."""

@@ -41,8 +41,8 @@ class Security(unittest.TestCase):
         deny = denying("member", "describe", group="billing")
         case = {"protocol": "sasl-ssl"}, [SHOP, late], [deny]
         done = run(*case, rules={"off": ["authorize-requests"]})
-        self.assertIn("served a FindCoordinator request", done.stdout)
-        self.assertIn("served a OffsetFetch request", run(*case, "--json", rules={
+        self.assertIn("served the FindCoordinator request", done.stdout)
+        self.assertIn("served the OffsetFetch request", run(*case, "--json", rules={
             "off": ["authorize-requests"]}).stdout)
         self.assertNotIn("A1", run(*case).stdout)
 

@@ -107,6 +107,15 @@ class Figures(unittest.TestCase):
             self.assertRegex(self.dump('+21s', 'replicas', '--partition', 't-0'),
                              rf'b3 +down.*{words}')
 
+    def test_a_paused_broker_does_not_serve(self):
+        self.record(duration='60s', topics=[THREE],
+                    faults=[{'at': '5s', 'for': '20s', 'pause': 'broker(3)'}])
+        for at, serving, state in (('+4s', 3, 'leader of none'), ('+6s', 2, 'paused'),
+                                   ('+20s', 2, 'paused, fenced'), ('+29s', 3, 'leader of none')):
+            text = self.dump(at, 'cluster')
+            self.assertIn(f'{serving} of 3 brokers serve', text)
+            self.assertRegex(text, rf'b3 +{state}(  |\n)')
+
     def test_an_event_line_begins_with_the_partition_of_the_filter(self):
         self.record(topics=[{'name': 't', 'assignment': [[1, 2], [1, 3], [1, 2]]}],
                     faults=[{'at': '2s', 'for': '15s', 'crash': 'broker(1)'}])

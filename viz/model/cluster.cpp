@@ -15,8 +15,14 @@ namespace {
 
 using world::FaultKind;
 
-ServerState state_of(const trace::NodeView& node, bool broker) {
+ServerState state_of(const trace::View& view, std::uint32_t index, bool broker) {
+  const trace::NodeView& node = view.nodes()[index];
   if (!node.up) return ServerState::kDown;
+  const auto pauses = [index](const trace::FaultView& fault) {
+    return fault.kind == static_cast<std::int32_t>(FaultKind::kPause) &&
+           std::ranges::count(fault.nodes, index) > 0;
+  };
+  if (std::ranges::any_of(view.faults(), pauses)) return ServerState::kPaused;
   if (node.zookeeper) {
     const bool looking = node.zookeeper->role == note::ZooKeeperRole::kLooking;
     return looking ? ServerState::kStarting : ServerState::kWell;
@@ -72,7 +78,7 @@ std::string how_it_ended(note::EndCause cause) {
 
 std::string doing(const trace::View& view, const Labels& labels, const trace::NodeView& node,
                   const ServerBox& box) {
-  if (node.zookeeper && node.zookeeper->zxid) {
+  if (node.zookeeper && node.zookeeper->zxid && box.state != ServerState::kPaused) {
     return "ZooKeeper, " + std::string(trace::role_name(node.zookeeper->role));
   }
   switch (box.state) {
@@ -89,6 +95,8 @@ std::string doing(const trace::View& view, const Labels& labels, const trace::No
       return node.broker_state == note::BrokerState::kRecovery ? "reading its logs" : "starting";
     case ServerState::kStopping:
       return "controlled shutdown";
+    case ServerState::kPaused:
+      return box.broker && node.fenced ? "paused, " + labels.fenced() : "paused";
     case ServerState::kFenced:
       return labels.fenced();
     case ServerState::kWell:
@@ -123,7 +131,7 @@ ServerBox make_box(const trace::View& view, const Labels& labels, std::uint32_t 
   box.zombie = labels.zookeeper_mode() && node.controls && !box.controls;
   box.title = labels.brief(index);
   box.rack = labels.rack(index);
-  box.state = state_of(node, box.broker);
+  box.state = state_of(view, index, box.broker);
   if (box.broker) box.replicas = replicas_on(view, labels.nodes()[index].id);
   if (box.broker && box.state == ServerState::kStarting) box.recovering = recovering(view, index);
   box.doing = doing(view, labels, node, box);

@@ -20,6 +20,7 @@ enum class ServerState : std::uint8_t {
   kStarting,  // runs, not yet registered, or its logs are being read
   kFenced,    // runs, but the controller does not count on it
   kStopping,  // in controlled shutdown
+  kPaused,    // its process exists, and does nothing
   kDown,      // its process does not run
 };
 

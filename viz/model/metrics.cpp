@@ -39,7 +39,7 @@ constexpr std::string_view kConsumer = "kafka.consumer:type=consumer-fetch-manag
 constexpr std::array<Metric, 18> kMetrics = {{
     {"UnderReplicatedPartitions", kReplicaManager, MetricUnit::kCount, Shape::kGauge,
      Reading::kUnderReplicated, 0,
-     "partitions with a leader and fewer replicas in sync than assigned"},
+     "partitions with a leader and fewer replicas in sync than assigned, also while reassigned"},
     {"OfflinePartitionsCount", kController, MetricUnit::kCount, Shape::kGauge, Reading::kOffline, 0,
      "partitions without a leader"},
     {"ActiveControllerCount", kController, MetricUnit::kCount, Shape::kGauge,
@@ -78,7 +78,7 @@ constexpr std::array<Metric, 18> kMetrics = {{
      Shape::kRate,
      Reading::kRecordsIn,
      {},
-     "records that leaders wrote"},
+     "records that leaders wrote, also to the metadata log"},
     {"FailedProduceRequestsPerSec", kTopics, MetricUnit::kPerSecond, Shape::kRate,
      Reading::kFailedProduces, 0, "failed produce requests, counted per partition"},
     {"RequestsPerSec",

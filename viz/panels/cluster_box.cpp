@@ -182,6 +182,8 @@ StateLook look_of_server(ServerState state) {
       return {"\u25CC", colour::kOrange};
     case ServerState::kStopping:
       return {"\u25D1", colour::kYellow};
+    case ServerState::kPaused:
+      return {"\u25CB", colour::kOrange};
     case ServerState::kDown:
       return {"\u2715", colour::kAlarm};
   }
