@@ -159,9 +159,10 @@ void Log::finish_cut(StepContext& ctx, RecoveredLog found) {
     MARK("log: a truncation falls inside a batch");
     // The cut fell inside a batch. An epoch that began at the cut begins at the end now.
     const auto latest = epochs_.latest();
+    const bool began_there = latest && latest->start >= pending_end_;
     if (!tail_.truncate(found.log_end)) tail_.reset(found.log_end, 0);
     lower_end(ctx, found.log_end, note::TruncateCause::kDivergingEpoch);
-    if (latest && latest->start > found.log_end) assign_epoch_start(ctx, latest->epoch);
+    if (began_there) assign_epoch_start(ctx, latest->epoch);
   }
   state_ = State::kReady;
   end_truncation(ctx);
