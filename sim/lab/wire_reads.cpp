@@ -36,6 +36,7 @@ std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
 
 void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex broker,
                           const Message& request) {
+  match_new_topics();
   doubts_.requested(client.node, request);
   connected_since_.try_emplace(client.node, run_.world().now());
   if (is<protocol::FetchRequest>(request))

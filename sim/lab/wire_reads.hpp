@@ -37,6 +37,7 @@ class WireReads {
   void closed(Ledger::Line line, const Client& client,
               const std::function<bool(PartitionRef)>& gives_up);
   void look(const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+    match_new_topics();
     doubts_.look(cannot_connect);
   }
   // It has closed its last connection.
@@ -153,6 +154,8 @@ class WireReads {
   void hear_heartbeat(Ledger::Line line, const Client& client, const std::string& group,
                       const std::string& member);
   void subscribe(const std::string& group);
+  void match_patterns(const std::string& group, Membership& own);
+  void match_new_topics();
   void hear_search(const Client& client, const Message& request);
   void hear_membership(Ledger::Line line, const Client& client, const Message& request);
   void hear_assignment(Ledger::Line line, const Client& client, const Message& request,
@@ -228,6 +231,9 @@ class WireReads {
   std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
   std::map<NodeIndex, std::map<std::string, Membership>> memberships_;
   std::map<std::string, history::ReaderId> groups_;
+  // By group: the KIP-848 patterns of its last members, and since when each was a member.
+  std::map<std::string, std::vector<std::pair<protocol::TopicPattern, Instant>>> patterns_;
+  std::size_t partitions_matched_ = 0;
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::map<std::pair<NodeIndex, PartitionRef>, Fetching> interrupted_;  // on a line that has closed

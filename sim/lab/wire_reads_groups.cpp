@@ -1,6 +1,7 @@
 // WireReads: which groups real clients are members of, and what those subscribe to.
 #include <algorithm>
 
+#include "engine/metadata/partition.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
@@ -15,6 +16,22 @@ namespace logarium::lab {
 
 using protocol::as;
 using protocol::is;
+
+namespace {
+
+// The topics that a pattern may match. With ACLs only the coordinator's assignment shows them.
+std::vector<std::string> matchable_topics(const run::Run& run, const history::History& history) {
+  std::vector<std::string> out;
+  if (!run.world().options().security.super_user.empty()) return out;
+  for (const auto& [ref, partition] : history.partitions()) {
+    if (ref.partition == PartitionIndex(0) && !partition.deleted &&
+        !metadata::is_internal(partition.topic))
+      out.push_back(partition.topic);
+  }
+  return out;
+}
+
+}  // namespace
 
 // Real members may join a group of simulated ones.
 history::ReaderId WireReads::reader_of_group(const std::string& group) {
@@ -53,9 +70,12 @@ void WireReads::subscribe(const std::string& group) {
   if (run_.driver().roster().members.contains(group)) return;
   const history::ReaderId reader = reader_of_group(group);
   Subscribers all;
+  patterns_.erase(group);
   for (const history::ClientId member : history().readers()[reader].clients) {
-    const Membership& own = memberships_.at(NodeIndex(member)).at(group);
-    if (own.active) own.members.add_to(all, NodeIndex(member));
+    Membership& own = memberships_.at(NodeIndex(member)).at(group);
+    if (!own.active) continue;
+    match_patterns(group, own);
+    own.members.add_to(all, NodeIndex(member));
   }
   Subscription topics;
   for (const auto& [who, members] : all) topics.insert(who.first.begin(), who.first.end());
@@ -66,6 +86,42 @@ void WireReads::subscribe(const std::string& group) {
       history().assigned(reader, ref, run_.world().now());
   }
   doubts_.subscribed(reader, topics);
+}
+
+void WireReads::match_patterns(const std::string& group, Membership& own) {
+  const std::vector<protocol::TopicPattern> patterns = own.members.patterns();
+  if (patterns.empty()) return;
+  for (const protocol::TopicPattern& one : patterns) patterns_[group].emplace_back(one, own.since);
+  for (const std::string& topic : matchable_topics(run_, history())) {
+    if (own.members.match(topic)) history().discovered(reader_of_group(group), topic, own.since);
+  }
+}
+
+// A group keeps its patterns when its last member has left, as it keeps the names.
+void WireReads::match_new_topics() {
+  const std::size_t partitions = history().partitions().size();
+  if (std::exchange(partitions_matched_, partitions) == partitions || patterns_.empty()) return;
+  const std::vector<std::string> names = matchable_topics(run_, history());
+  const auto all = patterns_;  // subscribe() changes them
+  for (const auto& [group, patterns] : all) {
+    const history::ReaderId reader = reader_of_group(group);
+    Subscription topics = history().subscriptions().at(reader);
+    const std::size_t before = topics.size();
+    const bool empty = !has_real_member(group);
+    for (const auto& [pattern, since] : patterns) {
+      for (const std::string& topic : names) {
+        if (pattern.matches(topic) && topics.insert(topic).second && empty)
+          history().discovered(reader, topic, since);
+      }
+    }
+    if (topics.size() == before) continue;
+    if (!empty) {
+      subscribe(group);
+      continue;
+    }
+    history().subscribed(reader, topics, run_.world().now());
+    doubts_.subscribed(reader, topics);
+  }
 }
 
 // A search lasts while a client repeats FindCoordinator, until it is given a broker that runs.

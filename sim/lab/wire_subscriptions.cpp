@@ -35,6 +35,22 @@ void Members::subscribes(Ledger::Line line, const std::string& id,
   own.topics.insert(own.named.begin(), own.named.end());
 }
 
+std::vector<protocol::TopicPattern> Members::patterns() const {
+  std::vector<protocol::TopicPattern> out;
+  for (const Member& one : members_) {
+    if (!one.gone && one.pattern && !one.pattern->text().empty()) out.push_back(*one.pattern);
+  }
+  return out;
+}
+
+bool Members::match(const std::string& topic) {
+  bool any = false;
+  for (Member& one : members_) {
+    if (one.pattern && one.pattern->matches(topic)) any = one.topics.insert(topic).second || any;
+  }
+  return any;
+}
+
 void Members::left(Ledger::Line line, const std::string& id) {
   if (const auto known = find(line, id); known != members_.end()) members_.erase(known);
 }

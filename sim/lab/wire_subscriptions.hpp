@@ -33,6 +33,10 @@ class Members {
   void subscribes(Ledger::Line line, const std::string& id,
                   const std::optional<std::vector<std::string>>& names,
                   const std::optional<std::string>& regex);
+  // The patterns of the members that are not gone.
+  [[nodiscard]] std::vector<protocol::TopicPattern> patterns() const;
+  // Gives the topic to the members whose pattern matches it. False if it is new to none.
+  bool match(const std::string& topic);
   void left(Ledger::Line line, const std::string& id);
   void closed(Ledger::Line line);
 
@@ -48,7 +52,7 @@ class Members {
     std::string id;
     Ledger::Line line{};  // of its last request
     Subscription topics;
-    Subscription named;  // with KIP-848; its other topics were assigned for its pattern
+    Subscription named;  // with KIP-848; its other topics match its pattern
     std::optional<protocol::TopicPattern> pattern;
     bool closed = false, gone = false;
   };

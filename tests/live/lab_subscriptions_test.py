@@ -107,5 +107,20 @@ def test_a_commit_for_a_topic_without_a_subscription_leaves_skipped_in_doubt(cas
         same('while no member subscribed' in verdict['report'], before == 'a')
 
 
+@with_each('stays', 'leaves')
+def test_a_pattern_wants_a_new_topic_before_it_is_assigned(then):
+    with Lab('--topic', 'ev-a') as lab:
+        member = Member(lab, 'x', '', regex='ev-.*')
+        if then == 'leaves':
+            member.leave()
+        for topic, count in ('ev-b', 3), ('other', 5):
+            lab.fault({'create topic': {'name': topic}})
+            eventually(lambda topic=topic: lab.partition(topic).get('leader'), 'a leader')
+            lab.client().produce(records(count), topic=topic)
+        verdict = lab.judge(expect={'at most': {'lag': 0}})
+        has(verdict, as_expected=False)
+        has(verdict['counts'], lag=3)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
