@@ -4,6 +4,8 @@
 
 #include <charconv>
 
+#include "engine/base/printable.hpp"
+
 namespace logarium::raft {
 namespace {
 
@@ -50,12 +52,13 @@ Result<ElectionState> ElectionState::parse(std::string_view text) {
   if (field(text, "data_version") == "0") directory = unknown;
   if (!epoch || !leader || !voted || directory.size() < 2 || *epoch < 0 ||
       QuorumEpoch(*epoch) > kEpochMax) {
-    return Error{fmt::format("quorum-state: expected epoch, leader and vote, found '{}'", text)};
+    return Error{
+        fmt::format("quorum-state: expected epoch, leader and vote, found '{}'", printable(text))};
   }
   directory = directory.substr(1, directory.size() - 2);
   const auto directory_id = parse_uuid(directory);
   if (!directory_id) {
-    return Error{fmt::format("quorum-state: '{}' is no directory id", directory)};
+    return Error{fmt::format("quorum-state: '{}' is no directory id", printable(directory))};
   }
   state.epoch = QuorumEpoch(*epoch);
   if (*leader >= 0) state.leader = NodeId(*leader);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/checkers/coordinator_log.hpp"
+#include "sim/checkers/group_judgement.hpp"
 
 namespace logarium::checkers {
 
@@ -56,6 +57,17 @@ void tell(const Property& property, const ServerStep& step, PartitionRef ref, Fi
   }
   words.origin = records_of(partition);
   tell(property, step.at, findings, std::move(words));
+}
+
+void tell(const Property& property, const ClusterState& state, GroupRef group, const EventAt& at,
+          Findings& findings, Words words) {
+  const GroupState* known = state.groups().find(group);
+  const PartitionState* home = known == nullptr ? nullptr : home_of(state, *known);
+  if (home != nullptr && state.node(at.node).rot_in(*home)) {
+    findings.excuse(property, Excuse::kBitRot, scope_of(state, *known, at.event));
+    return;
+  }
+  tell(property, at, findings, std::move(words));
 }
 
 Origin causes_in(const GroupState& group) { return {group.rebalances, nullptr}; }

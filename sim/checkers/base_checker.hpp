@@ -42,6 +42,11 @@ void tell(const Property& property, const ClusterState::At& at, Findings& findin
 void tell(const Property& property, const ServerStep& step, PartitionRef ref, Findings& findings,
           Words words);
 
+// The same for a group's state at its coordinator, which loads its log without checking CRCs, as in
+// Kafka.
+void tell(const Property& property, const ClusterState& state, GroupRef group, const EventAt& at,
+          Findings& findings, Words words);
+
 [[nodiscard]] inline ClusterState::At moment_of(const Moment& moment, NodeIndex node) {
   return {moment.event, moment.time, node};
 }

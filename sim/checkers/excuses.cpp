@@ -80,15 +80,16 @@ constexpr std::array kExcuses = {
         "scenarios/excuses/paused-process.json"},
     ExcuseRow{
         Excuse::kBitRot, "bit-rot",
-        "R9 R16 R17 R18 R19 R20 R22 R24 R25 R26 G2 G3 G8 G11 G12 T7 L3 L7 L8 L10 K3",
+        "R9 R16 R17 R18 R19 R20 R22 R24 R25 R26 G2 G3 G8 G9 G11 G12 T7 L1 L3 L6 L7 L8 L10 K3",
         "A bit flipped in a file of the replica.",
         "That replica; for a file that is no segment, from the broker's next start, and for a "
         "checkpoint then all its replicas. For R26, which reads those files, at once. For R24, "
         "without a start, while the segment exists. "
         "R9 and R19 excuse one difference for each bit, R19 not for a bit that "
         "is still in its segment. For R17, the age of the segment whose time index has the "
-        "bit. For L3, L7, L8 and L10, a reader that has not passed the bit. For K3 in a lab, its "
-        "partition.",
+        "bit. For L3, L7, L8 and L10, a reader that has not passed the bit. For L6 and L7, the "
+        "groups of a coordinator that cannot load its log. For L1, a quorum whose majority needs "
+        "a voter that cannot start. For K3 in a lab, its partition.",
         "scenarios/excuses/bit-rot.json"},
     ExcuseRow{Excuse::kNoLeader, "no-leader", "R3 T3 L6 L7 L8 K2",
               "A partition has no leader at the end. L2 and the verdict report that.",

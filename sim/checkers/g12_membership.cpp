@@ -50,15 +50,14 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const server::ServerNode* server = server_at(world, event.node);
     if (server == nullptr || !server->has_queued_requests(received->connection)) return;
     if (api == protocol::ApiKey::kSyncGroup) {
-      queued_syncs_.insert(
-          protocol::as<protocol::SyncGroupRequest>(*received->frame.body).group_id);
+      const auto& sync = protocol::as<protocol::SyncGroupRequest>(*received->frame.body);
+      queued_syncs_.emplace(sync.group_id, sync.generation_id);
       return;
     }
-    Known& known = coordinators_[event.node];
-    known.steps.request_queued(received->connection);
-    if (api == protocol::ApiKey::kJoinGroup)
-      queued_joins_.insert(
-          protocol::as<protocol::JoinGroupRequest>(*received->frame.body).group_id);
+    coordinators_[event.node].steps.request_queued(received->connection);
+    if (api != protocol::ApiKey::kJoinGroup) return;
+    const auto& join = protocol::as<protocol::JoinGroupRequest>(*received->frame.body);
+    queued_joins_.emplace(join.group_id, join.group_instance_id.value_or(join.member_id));
   }
   void on_exchange(const Exchange& e, Findings& findings) override {
     using namespace protocol;
@@ -72,7 +71,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
         known.joined_as_dynamic.emplace(join.group_id, join.member_id);
       const auto* group = group_with_member(e, join);
       if (auto wrong = known.steps.classic_member_joins(e, group))
-        report(findings, e.at, *std::move(wrong));
+        tell(property(), e.state, group_ref(join.group_id), e.at, findings, *std::move(wrong));
       if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
         check_join(e, findings);
       check_leader(e, findings);
@@ -114,7 +113,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       for (const auto& [id, group] : shard.consumers()) {
         // It keeps both numbers if it becomes a classic group.
         known.sizes[{group.number(), group.epoch()}] = group.members().size();
-        check_reconciled(step, index, group, findings);
+        check_reconciled(step, group, findings);
         for (const auto& [name, member] : group.members()) {
           check_timer(step, id, member.session, "session", findings);
           if (member.is_classic())
@@ -282,8 +281,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
             fmt::format("{} more", to_string(now.deadline - then.deadline))});
   }
 
-  static void check_reconciled(const ServerStep& step, PartitionIndex shard,
-                               const group::ConsumerGroup& group, Findings& findings) {
+  static void check_reconciled(const ServerStep& step, const group::ConsumerGroup& group,
+                               Findings& findings) {
     if (group.state() != group::ConsumerGroup::State::kStable) return;
     for (const auto& [id, member] : group.members()) {
       if (member.reading.epoch != group.target_epoch() || member.reading.assigned == member.target)
@@ -291,7 +290,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       if (lacks_lost_records(kMembershipFollowed, step.state, group.id(), step.at.event, findings))
         return;
       return tell(
-          kMembershipFollowed, step, {*step.state.groups().offsets_topic(), shard}, findings,
+          kMembershipFollowed, step.state, group.ref(), step.at, findings,
           {fmt::format("group {} is stable, but a member lacks its target assignment", group.id()),
            fmt::format("its target of {} partitions", member.target.size()),
            fmt::format("{} assigned partitions", member.reading.assigned.size())});
@@ -328,7 +327,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     coordinators_[e.at.node].assignments.erase(group->id());
     MemberSteps& steps = coordinators_[e.at.node].steps;
     if (auto wrong = e.response == nullptr ? steps.arrived(e, *group) : steps.answered(e, *group))
-      report(findings, e.at, *std::move(wrong));
+      tell(property(), e.state, group->ref(), e.at, findings, *std::move(wrong));
   }
 
   void check_join(const Exchange& e, Findings& findings) const {
@@ -366,7 +365,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const group::Shard* shard = shard_of(e, request.group_id);
     if (shard == nullptr || !shard->groups().contains(request.group_id)) return;
     const group::Group& group = shard->groups().at(request.group_id);
-    if (request.generation_id != group.generation() || queued_syncs_.contains(group.id())) return;
+    if (request.generation_id != group.generation()) return;
+    if (queued_syncs_.contains({group.id(), group.generation()})) return;
     Assignments& known = coordinators_[e.at.node].assignments[group.id()];
     const std::pair generation(group.number(), group.generation());
     if (known.generation != generation) known = {generation};
@@ -430,11 +430,12 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     const Joins before =
         std::exchange(joins, {group.number(), told.generation_id, group.members().size(), {}});
     const auto leader = group.members().find(told.leader);
-    if (!leader || before.number != group.number() || before.generation < 0 ||
-        queued_joins_.contains(request.group_id))
-      return;
+    if (!leader || before.number != group.number() || before.generation < 0) return;
+    const auto has_joined = [&](const std::string& name) {
+      return before.names.contains(name) || queued_joins_.contains({group.id(), name});
+    };
     const std::optional<std::string>& instance = group.members().at(*leader).instance_id;
-    if (instance && !before.names.contains(*instance) && !before.names.contains(told.leader))
+    if (instance && !has_joined(*instance) && !has_joined(told.leader))
       report(findings, e.at,
              {fmt::format("group {} began a generation with an absent leader", group.id()),
               "a leader that has sent JoinGroup", "the static member " + *instance});
@@ -496,11 +497,11 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     for (const std::string& name : topics) {
       const metadata::Topic* topic = e.server.image()->topic(name);
       if (topic == nullptr || assigned[topic->id] == topic->partitions.size()) continue;
-      return report(findings, e.at,
-                    {fmt::format("the target assignment of group {} does not follow topic {}",
-                                 request.group_id, name),
-                     fmt::format("{} assigned partitions", topic->partitions.size()),
-                     fmt::format("{}", assigned[topic->id])});
+      return tell(property(), e.state, group->ref(), e.at, findings,
+                  {fmt::format("the target assignment of group {} does not follow topic {}",
+                               request.group_id, name),
+                   fmt::format("{} assigned partitions", topic->partitions.size()),
+                   fmt::format("{}", assigned[topic->id])});
     }
   }
 
@@ -586,8 +587,9 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   }
 
   std::map<NodeIndex, Known> coordinators_;
-  std::set<std::string> queued_joins_;  // groups with a JoinGroup that no exchange shows
-  std::set<std::string> queued_syncs_;  // the same for SyncGroup
+  // Requests that no exchange shows, by group: the members, and the generations.
+  std::set<std::pair<std::string, std::string>> queued_joins_;
+  std::set<std::pair<std::string, std::int32_t>> queued_syncs_;
 };
 
 }  // namespace

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "engine/client/client_node.hpp"
 #include "engine/group/shard.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
@@ -170,18 +169,6 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     check_balance(c, members, findings);
   }
 
-  static std::string_view why_overlooked(const Case& c, PartitionRef partition) {
-    const bool skipped = std::ranges::any_of(c.told.members, [&](const GroupMember& member) {
-      const auto* client = dynamic_cast<const client::ClientNode*>(c.world.node(member.node));
-      return client != nullptr &&
-             client->read_blocker(partition, c.world.clock(member.node).monotonic)
-                 .skipped_assignment;
-    });
-    return skipped ? "; as in Kafka, the return of the static group leader started no rebalance "
-                     "(KIP-814)"
-                   : "";
-  }
-
   void check_all_owned(const Case& c, const std::vector<Member>& members,
                        const std::map<TopicPartition, std::string>& owners,
                        Findings& findings) const {
@@ -192,10 +179,11 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
         for (std::size_t i = 0; i < count; ++i) {
           const TopicPartition partition{name, PartitionIndex(static_cast<std::int32_t>(i))};
           if (owners.contains(partition)) continue;
-          tell_group(c, findings, fmt::format("no member owns {}", to_string(partition)),
-                     "an owner for each partition of the subscribed topics",
-                     fmt::format("{} members without it{}", members.size(),
-                                 why_overlooked(c, {topic->id, partition.partition})));
+          tell_group(
+              c, findings, fmt::format("no member owns {}", to_string(partition)),
+              "an owner for each partition of the subscribed topics",
+              fmt::format("{} members without it{}", members.size(),
+                          why_overlooked(c.world, &c.told, {topic->id, partition.partition})));
           return;
         }
       }
@@ -233,14 +221,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
 
   void tell_group(const Case& c, Findings& findings, const std::string& what, std::string expected,
                   std::string seen) const {
-    // As in Kafka, a coordinator loads its log without checking CRCs.
-    const PartitionState* home = home_of(c.state, c.told);
-    if (home != nullptr && c.state.node(c.at.node).rot_in(*home) &&
-        findings.excuse(property(), Excuse::kBitRot, scope_of(c.state, c.told, c.at.event)))
-      return;
-    report(
-        findings, c.at,
-        {fmt::format("group {}: {}", c.group.group, what), std::move(expected), std::move(seen)});
+    tell(property(), c.state, c.told.ref, c.at, findings,
+         {fmt::format("group {}: {}", c.group.group, what), std::move(expected), std::move(seen)});
   }
 };
 

@@ -176,7 +176,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
 
   [[nodiscard]] std::optional<Excuse> beyond_end(GroupRef group, const PartitionState& records,
                                                  Offset committed) const {
-    if (records.deleted || kept_.contains({group, records.ref, committed}))
+    // A position may lie behind a marker, and the application's commit before it.
+    const auto kept = kept_.lower_bound({group, records.ref, committed});
+    if (records.deleted ||
+        (kept != kept_.end() && std::get<0>(*kept) == group && std::get<1>(*kept) == records.ref))
       return Excuse::kDeletedTopic;
     if (records.misled()) return Excuse::kCorruptHeader;
     if (records.rewritten(Offset(committed.value() - 1))) return Excuse::kLostRecords;

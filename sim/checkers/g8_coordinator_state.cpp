@@ -47,7 +47,9 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     if (state.groups().all().empty()) return;
     for (const Coordinated& one : coordinated(state, world)) {
       // Otherwise the coordinator knows what is still on its way to the disk.
-      if (!one.replica.settled()) continue;
+      if (!one.replica.settled() ||
+          is_swapping(world.files(one.node), one.replica.log().identity().directory))
+        continue;
       findings.checked(kCoordinatorState);
       if (serves_rot(state, world, one.replica.ref(), one.node) &&
           findings.excuse(kCoordinatorState, Excuse::kBitRot,
@@ -176,8 +178,9 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     check_consumers(state, one, successor, moment, findings);
     for (const auto& [id, group] : successor.groups()) {
       if (one.shard.groups().contains(id)) continue;
-      // Offsets without the records of their KIP-848 group load as a classic group.
-      if (one.shard.consumers().contains(id) && removed(state, one, moment, findings)) continue;
+      // Offsets without the records of their KIP-848 group load as a classic group, which
+      // check_consumers() has judged.
+      if (one.shard.consumers().contains(id) && !successor.consumers().contains(id)) continue;
       differ(state, one, moment, findings, "group " + id, "no such group");
       return;
     }

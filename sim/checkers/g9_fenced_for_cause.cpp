@@ -337,10 +337,11 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
                const std::string& seen) const {
     const GroupState* group = step.state.groups().find(key.first);
     if (seen.empty() || group == nullptr) return;
-    report(step.findings, {step.event.number, step.event.time, step.event.node},
-           {fmt::format("the coordinator of {} {}", group->text(), what),
-            "a member that left, was replaced, missed a timeout or sent an old epoch", seen,
-            causes_in(*group)});
+    tell(property(), step.state, key.first, {step.event.number, step.event.time, step.event.node},
+         step.findings,
+         {fmt::format("the coordinator of {} {}", group->text(), what),
+          "a member that left, was replaced, missed a timeout or sent an old epoch", seen,
+          causes_in(*group)});
   }
 
   // Empty when it may be invalid.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/client/client_node.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
@@ -206,6 +207,29 @@ std::vector<Coordinated> coordinated(const ClusterState& state, const world::Wor
     }
   }
   return out;
+}
+
+bool fails_to_load(const ClusterState& state, const world::World& world,
+                   const PartitionState& home) {
+  const ReplicaState* leader = home.leader ? home.replica(*home.leader) : nullptr;
+  if (leader == nullptr || !home.legitimate(*leader) ||
+      !serves_rot(state, world, home.ref, leader->node, leader->log_start))
+    return false;
+  const server::ServerNode* server = server_at(world, leader->node);
+  return server != nullptr && server->groups() != nullptr &&
+         !server->groups()->shards().contains(home.ref.partition);
+}
+
+std::string_view why_overlooked(const world::World& world, const GroupState* group,
+                                PartitionRef partition) {
+  const auto skipped = [&](const GroupMember& member) {
+    const auto* client = dynamic_cast<const client::ClientNode*>(world.node(member.node));
+    return client != nullptr &&
+           client->read_blocker(partition, world.clock(member.node).monotonic).skipped_assignment;
+  };
+  return group != nullptr && std::ranges::any_of(group->members, skipped)
+             ? "; as in Kafka, the return of the static group leader started no rebalance (KIP-814)"
+             : "";
 }
 
 bool lacks_lost_records(const Property& property, const ClusterState& state,

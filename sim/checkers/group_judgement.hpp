@@ -86,6 +86,15 @@ struct Coordinated {
 [[nodiscard]] std::vector<Coordinated> coordinated(const ClusterState& state,
                                                    const world::World& world);
 
+// Whether the leader of this partition of the offsets topic has given up loading it, and has a
+// flipped bit in it. As in Kafka, it does not try again in that leader epoch.
+[[nodiscard]] bool fails_to_load(const ClusterState& state, const world::World& world,
+                                 const PartitionState& home);
+
+// "; as in Kafka, ..." if the group's leader has skipped the assignment of the partition.
+[[nodiscard]] std::string_view why_overlooked(const world::World& world, const GroupState* group,
+                                              PartitionRef partition);
+
 // A compacted log that loses its end may keep only some of a KIP-848 member's records. That excuses
 // the property until the group's next rebalance replaces them.
 [[nodiscard]] bool lacks_lost_records(const Property& property, const ClusterState& state,

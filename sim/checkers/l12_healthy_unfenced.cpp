@@ -47,14 +47,15 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
     }
     last_trouble_ = at.time;
   }
-  void at_end(const ClusterState&, const world::World& world, const Moment&,
+  void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
     if (expired_.empty()) return;
     const LivenessBounds bounds = LivenessBounds::of(world);
     const std::optional<Duration> way = world.longest_way();
+    const Duration commit = way ? commit_time(state, world) : Duration{};
     for (const Expired& one : expired_) {
       if (one.quiet <= bounds.session) continue;
-      if (!way || *way * kWays >= bounds.spare) {
+      if (!way || *way * kWays + commit * 2 >= bounds.spare) {
         findings.excuse(kHealthyUnfenced, Excuse::kUnreliableNetwork,
                         {one.at.event, {}, {}, name_of(one.broker)});
         continue;
@@ -79,6 +80,16 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
 
   // Of a heartbeat, its answer, and a connection that may have to be made first.
   static constexpr std::int64_t kWays = 4;
+
+  // As in Kafka, the answer to a heartbeat waits until pending metadata is committed. That takes up
+  // to two fetches. It counts twice, as the round trip does.
+  static Duration commit_time(const ClusterState& state, const world::World& world) {
+    std::vector<NodeIndex> voters;
+    for (std::uint32_t i = 0; i < state.nodes().size() && !state.has_zookeeper(); ++i) {
+      if (state.node(NodeIndex(i)).votes()) voters.emplace_back(i);
+    }
+    return voters.empty() ? Duration{} : world.longest_way(voters).value_or(Duration{}) * 4;
+  }
 
   // Those that do not are over when they are told.
   static bool lasts(std::int32_t kind) {

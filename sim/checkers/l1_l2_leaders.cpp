@@ -39,8 +39,12 @@ class QuorumLeaderKnown final : public CheckerOf<QuorumLeaderKnown> {
     if (!unclear_since_) return;
     const LivenessBounds bounds = LivenessBounds::of(world);
     if (!overdue(moment, *unclear_since_, bounds.quorum)) return;
+    if (lacks_rotten_voter(state, world) &&
+        findings.excuse(kQuorumLeaderKnown, Excuse::kBitRot, {moment.event, kMetadataPartition}))
+      return;
     std::string seen;
     for (const NodeState& node : state.nodes()) {
+      if (!node.up && node.votes()) seen += name_of(node.id) + " is down; ";
       if (!node.up || !(node.is_broker() || node.votes())) continue;
       seen += fmt::format("{} knows {} of epoch {}; ", name_of(node.id),
                           node.quorum_leader ? name_of(*node.quorum_leader) : "no leader",
@@ -54,6 +58,19 @@ class QuorumLeaderKnown final : public CheckerOf<QuorumLeaderKnown> {
   }
 
  private:
+  // Whether the voters that run are no majority, because others refuse a file with a flipped bit.
+  static bool lacks_rotten_voter(const ClusterState& state, const world::World& world) {
+    const PartitionState* log = state.find(kMetadataPartition);
+    std::size_t voters = 0, running = 0, rotten = 0;
+    for (std::uint32_t i = 0; log != nullptr && i < state.nodes().size(); ++i) {
+      const NodeState& node = state.node(NodeIndex(i));
+      if (!node.votes()) continue;
+      ++voters;
+      if (node.up) ++running;
+      if (!node.up && !world.gave_up(NodeIndex(i)).empty() && node.rot_in(*log)) ++rotten;
+    }
+    return 2 * running <= voters && 2 * (running + rotten) > voters;
+  }
   static bool all_agree(const ClusterState& state) {
     const NodeState* leader = nullptr;
     for (const NodeState& node : state.nodes()) {

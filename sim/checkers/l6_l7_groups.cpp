@@ -46,9 +46,9 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       if (!moment.healed()) continue;
       findings.checked(kGroupsSettle);
       findings.checked(kLagDrains, group.partitions.size());
-      if (home != nullptr && explained_unavailability(state, world, *home)) {
+      if (const auto excuse = why_no_coordinator(state, world, home)) {
         for (const Property& property : {kGroupsSettle, kLagDrains}) {
-          findings.excuse(property, Excuse::kNoLeader, {moment.event, home->ref, {}, group.text()});
+          findings.excuse(property, excuse, {moment.event, home->ref, {}, group.text()});
         }
         continue;
       }
@@ -80,6 +80,14 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     Findings& findings;
   };
 
+  static std::optional<Excuse> why_no_coordinator(const ClusterState& state,
+                                                  const world::World& world,
+                                                  const PartitionState* home) {
+    if (home == nullptr) return std::nullopt;
+    if (explained_unavailability(state, world, *home)) return Excuse::kNoLeader;
+    if (fails_to_load(state, world, *home)) return Excuse::kBitRot;
+    return std::nullopt;
+  }
   // Null when no consumer runs there.
   static const ConsumerConfig* config_of(const world::World& world, NodeIndex node) {
     const auto* client = dynamic_cast<const client::ClientNode*>(world.node(node));

@@ -88,7 +88,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
         if (!stored || stored->has_producer_id()) continue;
         batch = acked[earlier];
       }
-      const bool repeats = batch.acks != 1 && !removed(partition, leader, batch) &&
+      const bool repeats = batch.acks != 1 && !is_removed(state, partition, leader, batch) &&
                            !missing.emplace(batch.base, batch.content).second;
       if (!repeats) judge_missing(state, partition, leader, batch, moment, findings);
     }
@@ -99,8 +99,8 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const auto sent = state.sends().find(partition, batch.content);
     return sent && sent->base == batch.base && sent->written_in >= cut.leader_epoch;
   }
-  static bool removed(const PartitionState& partition, const ReplicaState& leader,
-                      const Acked& batch) {
+  static bool offset_is_removed(const PartitionState& partition, const ReplicaState& leader,
+                                const Acked& batch) {
     const Offset next = batch.base + batch.records;
     if (next <= leader.log_start && leader.log_start <= partition.ghost_start) return true;
     // Removed once, and back in a log whose older files lost their removal: nobody told of them.
@@ -139,13 +139,20 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
            (holds(cut.lost, batch) || (batch.acks != 1 && batch.event < cut.event));
   }
   // Retention has removed what stood at its offset, but that was another batch.
-  static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
+  static bool replaced_before_commit(const ClusterState& state, const PartitionState& partition,
+                                     const Acked& batch) {
     const auto concerns = [&batch](const GhostCut& cut) {
       return cut.anew < batch.base + batch.records && batch.base < std::max(cut.to, cut.reach);
     };
-    return (batch.acks == 1 || std::ranges::none_of(partition.cuts, concerns)) &&
+    return (batch.acks == 1 || std::ranges::none_of(partition.cuts, concerns) ||
+            by_deposed_leader(state, partition, batch)) &&
            !committed(partition, batch) &&
            entry_at(partition.ghost, batch.base) < partition.ghost.size();
+  }
+  static bool is_removed(const ClusterState& state, const PartitionState& partition,
+                         const ReplicaState& leader, const Acked& batch) {
+    return offset_is_removed(partition, leader, batch) &&
+           !replaced_before_commit(state, partition, batch);
   }
   // R4 has reported the loss of committed records when it happened.
   static bool lost_before_deletion(const ClusterState& state, const PartitionState& partition,
@@ -160,7 +167,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   void judge_missing(const ClusterState& state, const PartitionState& partition,
                      const ReplicaState& leader, const Acked& batch, const Moment& moment,
                      Findings& findings) const {
-    if (removed(partition, leader, batch) && !replaced_before_commit(partition, batch)) {
+    if (is_removed(state, partition, leader, batch)) {
       findings.excuse(kNoAcknowledgedLoss, Excuse::kRemoved,
                       {batch.event, partition.ref, batch.base});
       return;

@@ -196,6 +196,8 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
         std::ssize(home->committed_isr()) < home->effective_min_isr() ||
         step.world.input_delay(step.at.node).ns > 0)
       return;
+    // An abort in the last epoch needs a new producer id from the controller.
+    if (held.producer.epoch >= txn::kLastEpoch && step.server.lacks_producer_ids()) return;
     // The log refuses a record that may be too large.
     std::size_t bytes = 256 + name.size();
     for (const TopicPartition& one : held.partitions) bytes += one.topic.size() + 16;

@@ -37,10 +37,12 @@ run::Outcome violations_so_far(const run::Run& run) {
 }
 
 // What is wrong with a run that is over or has violated a property.
-run::Outcome outcome_of(const run::Run& run, FailureKind kind) {
+run::Outcome outcome_of(const run::Run& run, const AttemptLimits& limits) {
   if (run.suite().findings().violation_count() > 0) return violations_so_far(run);
   const bool broke = run.world().failure() || run.broken();
-  if (broke || kind == FailureKind::kAny) return run::judge(run);
+  // The read-back can violate the properties of clients, whose ids begin with K.
+  const bool reads_back = run.over() && (limits.wanted.empty() || limits.wanted.starts_with('K'));
+  if (broke || limits.kind == FailureKind::kAny || reads_back) return run::judge(run);
   return {};
 }
 
@@ -83,7 +85,7 @@ SeedResult attempt(run::Run& run, const AttemptLimits& limits) {
     result.simulated_ns = (run.world().now() - *run.driver().ready_at()).ns;
   }
   if (gave_up) return result;
-  run::Outcome outcome = outcome_of(run, limits.kind);
+  run::Outcome outcome = outcome_of(run, limits);
   std::stable_partition(outcome.violations.begin(), outcome.violations.end(),
                         [&limits](const auto& one) { return one.property.id == limits.wanted; });
   result.verdict = outcome.verdict;

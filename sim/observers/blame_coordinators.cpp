@@ -9,6 +9,7 @@
 #include "engine/server/server_node.hpp"
 #include "engine/txn/coordinator.hpp"
 #include "engine/txn/records.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/clients.hpp"
@@ -175,6 +176,12 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   request.replicated = true;
   Cause cause = follow(request);
   if (request.partition == nullptr) return cause;
+  // The client alternates between that refusal and its search for the coordinator.
+  if (of_group && (is_vague(cause) || cause.why == Why::kNoMetadata) &&
+      checkers::fails_to_load(scene_.state, scene_.world, *request.partition))
+    return {.why = Why::kRefused,
+            .error = protocol::ErrorCode::kNotCoordinator,
+            .detail = "the coordinator cannot load its log, in which a bit has flipped"};
   if (!of_group && cause.error == protocol::ErrorCode::kCoordinatorLoadInProgress &&
       leader_of(*request.partition))
     cause = without_ids(leader_of(*request.partition)).value_or(cause);

@@ -87,7 +87,11 @@ bool is_current(const checkers::ClusterState& state, const checkers::GroupState&
 std::string waits_text(const world::World& world, const checkers::ClusterState& state,
                        const std::string& group) {
   const checkers::GroupState* found = state.groups().find(group_ref(group));
-  if (found == nullptr || !is_current(state, *found)) return {};
+  if (found == nullptr) return {};
+  if (const auto* home = checkers::home_of(state, *found);
+      home != nullptr && checkers::fails_to_load(state, world, *home))
+    return "; its coordinator cannot load its log, in which a bit has flipped";
+  if (!is_current(state, *found)) return {};
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
     return fmt::format("; it has waited {} for members to rejoin", waited);
@@ -113,8 +117,9 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
   const TopicPartition name{topic, partition.ref.partition};
   const auto owner = holdings.owners.find(name);
   if (owner == holdings.owners.end()) {
-    return fmt::format("no member of {} owns {}{}", group, to_string(name),
-                       waits_text(world, state, group));
+    return fmt::format(
+        "no member of {} owns {}{}{}", group, to_string(name), waits_text(world, state, group),
+        checkers::why_overlooked(world, state.groups().find(group_ref(group)), partition.ref));
   }
   const auto position = holdings.positions.find({owner->second, partition.ref});
   const Offset read = position == holdings.positions.end() ? Offset(0) : position->second;

@@ -54,8 +54,10 @@ std::string servers_missing(const world::World& world, const scenario::Driver& d
   for (const world::NodeIndex server : driver.roster().servers) {
     if (world.state(server) != world::ProcessState::kUp) {
       const std::string& why = world.gave_up(server);
-      return fmt::format("{} is not running{}{}{}", world.name(server), why.empty() ? "" : ": ",
-                         why, disk_text(world, driver, server));
+      const bool rotten = !why.empty() && state.node(server).rotten;
+      return fmt::format("{} is not running{}{}{}{}", world.name(server), why.empty() ? "" : ": ",
+                         why, disk_text(world, driver, server),
+                         rotten ? "; bits have flipped on its disk" : "");
     }
     if (world.starting(server)) return world.name(server) + " is still starting";
     const note::BrokerState now = state.node(server).broker_state;
@@ -81,8 +83,8 @@ bool has_writes_under_way(const world::World& world, const scenario::Driver& dri
     const world::Obstacle obstacle =
         only_writes ? world.obstacle(client, broker) : world::Obstacle::kNone;
     const server::ServerNode* server = checkers::server_at(world, broker);
-    return (only_writes && world.saturated(client, broker)) ||
-           obstacle == world::Obstacle::kDelay || obstacle == world::Obstacle::kRetransmission ||
+    return world.saturated(client, broker) || obstacle == world::Obstacle::kDelay ||
+           obstacle == world::Obstacle::kRetransmission ||
            (server != nullptr &&
             server->queued_writes(config->client.client_id) != rpc::Queue::kEmpty);
   });

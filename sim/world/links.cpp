@@ -243,7 +243,10 @@ Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, Faul
 void Links::count_hit(const Link& link, FaultKind kind) {
   for (auto& [id, running] : faults_) {
     const LinkFault& fault = running.fault;
-    if (fault.kind == kind && covers(fault, link.from, link.to)) running.selector.count();
+    // The lowest limit holds.
+    const bool holds =
+        kind != FaultKind::kBandwidth || fault.bytes_per_second == link.bytes_per_second;
+    if (fault.kind == kind && holds && covers(fault, link.from, link.to)) running.selector.count();
   }
 }
 
@@ -276,15 +279,23 @@ std::vector<Traffic> Links::traffic() const {
   return out;
 }
 
-std::optional<Duration> Links::longest_way() const {
+std::optional<Duration> Links::longest_way(const std::vector<NodeIndex>& among) const {
   Duration longest;
   bool sure = true;
   const auto look = [&](const LinkOptions& link) {
     longest = std::max(longest, link.latency.max());
     sure = sure && link.loss_ppm == 0 && link.bytes_per_second == 0;
   };
-  look(options_.link);
-  for (const auto& [ends, link] : pairs_) look(link);
+  if (among.empty()) {
+    look(options_.link);
+    for (const auto& [ends, link] : pairs_) look(link);
+  }
+  for (const NodeIndex from : among) {
+    for (const NodeIndex to : among) {
+      const auto own = pairs_.find({from.value(), to.value()});
+      if (from != to) look(own == pairs_.end() ? options_.link : own->second);
+    }
+  }
   return sure ? std::optional(longest) : std::nullopt;
 }
 

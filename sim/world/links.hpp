@@ -124,8 +124,9 @@ class Links {
   // What was sent so far, by link in the order in which the links were made.
   [[nodiscard]] std::vector<Traffic> traffic() const;
   // The longest that a message may be on its way as long as there is no fault; empty where links
-  // lose messages or have a limit by themselves.
-  [[nodiscard]] std::optional<Duration> longest_way() const;
+  // lose messages or have a limit by themselves. Between any two of these nodes; without them, of
+  // all.
+  [[nodiscard]] std::optional<Duration> longest_way(const std::vector<NodeIndex>& among) const;
   // False: no link has, or ever had, a bandwidth limit or the distance for windows.
   [[nodiscard]] bool any_measured() const { return any_measured_; }
 

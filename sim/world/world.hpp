@@ -179,8 +179,9 @@ class World {
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.
   [[nodiscard]] std::vector<Traffic> traffic() const { return network_.links().traffic(); }
   // See links.hpp.
-  [[nodiscard]] std::optional<Duration> longest_way() const {
-    return network_.links().longest_way();
+  [[nodiscard]] std::optional<Duration> longest_way(
+      const std::vector<NodeIndex>& among = {}) const {
+    return network_.links().longest_way(among);
   }
   [[nodiscard]] Now clock(NodeIndex node) const { return at(node).clock.read(now_); }
   // The state of every process, node and application, for comparing two worlds field by field.

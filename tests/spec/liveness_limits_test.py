@@ -75,5 +75,51 @@ class Slow(unittest.TestCase):
         self.assertEqual(result['verdict'], 'pass')
 
 
+class NamedCauses(unittest.TestCase):
+    """What the scenario has made impossible is no violation, and no pass."""
+
+    def test_a_coordinator_that_cannot_load_its_log(self):
+        config = {'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000,
+                  'max.poll.interval.ms': 10000, 'auto.commit.interval.ms': 200}
+        rot = {'target': 'broker(2)', 'path': 'logs/__consumer_offsets-0/*.log'}
+        move = {'partition': '__consumer_offsets-0', 'to': 'broker(2)'}
+        results = [run(
+            seed=seed, cluster={'controllers': 1, 'config': {
+                'group.initial.rebalance.delay.ms': 0, 'logarium.log.tail.bytes': 0}},
+            topics=[{'name': 't'}, {'name': '__consumer_offsets', 'assignment': [[1, 2, 3]]}],
+            clients=[producer(rate='3/s'), member(config=config)], phases=phases('12s', '100s'),
+            faults=[{'at': '6s', 'bit rot': rot}, {'at': '7s', 'move leader': move},
+                    {'at': '8s', 'for': '1s', 'leave': 'members(g)'}]) for seed in range(1, 31)]
+        self.assertFalse({'L6', 'L7'} & {one for result in results for one in violated(result)})
+        self.assertTrue(any('cannot load' in str(one['reasons']) for one in results))
+
+    def test_a_voter_that_refuses_its_quorum_state(self):
+        rot = {'target': 'controller(1001)', 'path': '*/quorum-state'}
+        results = [run(seed=seed, cluster={'controllers': 1}, phases=phases('5s', '90s'),
+                       faults=[{'at': '1s', 'bit rot': rot},
+                               {'at': '2s', 'for': '1s', 'crash': 'controller(1001)'}])
+                   for seed in range(1, 6)]
+        self.assertEqual([one['violations'] for one in results], [[]] * 5)
+        self.assertTrue(any('bits have flipped' in str(one['reasons']) for one in results))
+
+    def test_a_heartbeat_waits_for_a_slow_quorum(self):
+        far = {'from': 'servers', 'to': 'servers', 'latency': {'uniform': ['100ms', '400ms']}}
+        result = run(cluster={'brokers': 3, 'controllers': 3, 'roles': 'combined', 'config': {
+                         'broker.session.timeout.ms': 3200, 'broker.heartbeat.interval.ms': 1000,
+                         'metadata.max.idle.interval.ms': 500}},
+                     network={'links': [far]}, clients=[producer(rate='1/s')],
+                     phases=phases('60s', '60s'))
+        self.assertEqual(result['violations'], [])
+        self.assertIn('unreliable-network', str(result['excuses']))
+
+    def test_a_static_leader_that_returns_to_more_partitions(self):
+        result = run(cluster={'controllers': 1, 'config': {'offsets.topic.num.partitions': 1}},
+                     topics=[{'name': 't', 'partitions': 2}], phases=phases('12s', '200s'),
+                     clients=[producer(rate='5/s'), member(static=True)],
+                     faults=[{'at': '6s', 'crash': 'members(g)', 'for': '2s'},
+                             {'at': '7s', 'add partitions': {'topic': 't', 'partitions': 3}}])
+        self.assertRegex(str(result['reasons']), 'no member of g owns t-2.*KIP-814')
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -139,8 +139,8 @@ class Security(unittest.TestCase):
     def test_a1_fires_for_each_kind_of_resource_and_only_with_the_rule_off(self):
         unanswered = {"producer": {**SHOP["producer"], "config": {"acks": 0}}}
         for clients, fault, words in (
-                ([SHOP, READER], denying("reader", "read", topic="orders"), "a Fetch request"),
-                ([unanswered], denying("shop", "all", topic="ord", prefixed=True), "a Produce"),
+                ([SHOP, READER], denying("reader", "read", topic="orders"), "the Fetch request"),
+                ([unanswered], denying("shop", "all", topic="ord", prefixed=True), "the Produce"),
                 ([SHOP, MEMBER], denying("member", "read", group="*"), "for group billing"),
                 ([BANK], denying("bank", "write", **{"transactional id": "bank-1"}),
                  "for transactional id bank-1")):

@@ -95,5 +95,25 @@ class Compaction(Case):
                               output('run', path, '--seed', str(failure['seed'])))
 
 
+class DeposedLeader(Case):
+    def test_retention_does_not_hide_what_it_acknowledged_alone(self):
+        """Broker 1 is replaced while it is cut off, and the producer still writes to it."""
+        cluster = {'controllers': 1, 'config': {
+            'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 500,
+            'log.retention.check.interval.ms': 200, 'log.initial.task.delay.ms': 0}}
+        lost = []
+        for retention in {}, {'retention.ms': 1000}:
+            config = {'min.insync.replicas': 1, **UNCLEAN, **retention}
+            result = run(cluster=cluster, clients=[producer(rate='5/s')],
+                         topics=[{'name': 't', 'assignment': [[1, 2]], 'config': config}],
+                         faults=[fault(0.9, 'pause', 'client(producer-1)', 9),
+                                 fault(1, 'crash', 'broker(2)', 6),
+                                 fault(5, 'cut', {'from': 'broker(1)', 'to': 'servers'}, 8)],
+                         phases=[{'chaos': '20s'}])
+            self.assertEqual(result['violations'], [])
+            lost.append(result['counts']['lost'])
+        self.assertGreater(min(lost), 0, lost)
+
+
 if __name__ == '__main__':
     unittest.main()
