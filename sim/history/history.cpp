@@ -148,6 +148,7 @@ void History::deleted(PartitionRef ref, Instant now) {
     if (reading.waiting && readers_[reader].joins) measure_oldest(reading, now);
     unassigned(reader, ref, now);
     reading.awaits_successor = wanted;
+    reading.wanted_to_the_end = reading.wanted_to_the_end || wanted;
   }
 }
 

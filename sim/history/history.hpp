@@ -145,9 +145,10 @@ struct Reading {
   };
   bool wanted = false;
   bool positioned = false, committed = false;
-  bool awaits_successor = false;  // it was wanted when its topic was deleted, and still would be
-  bool overtaken = false;         // in this wait, records that it waited for were removed
-  std::optional<Offset> start;    // records below are not the reader's
+  bool awaits_successor = false;   // it was wanted when its topic was deleted, and still would be
+  bool wanted_to_the_end = false;  // it was wanted then, whatever came later
+  bool overtaken = false;          // in this wait, records that it waited for were removed
+  std::optional<Offset> start;     // records below are not the reader's
   Offset first_position;
   Skip first_position_by = Skip::kUnknown;
   Offset compacted_at_first;       // Partition::compacted_below at that time

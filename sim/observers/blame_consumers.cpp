@@ -207,14 +207,19 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const history::Reader& reader = history_.readers()[id];
   const PartitionState& partition = *scene_.state.find(ref);
   const std::optional<NodeIndex> owner = owner_of(reader, ref);
+  // A member keeps a partition of a re-created topic, and may still work on the old one's records.
+  const std::optional<PartitionRef> former = history_.partitions().at(ref).predecessor;
+  if (const auto heir = !owner && former ? owner_of(reader, *former) : std::nullopt;
+      heir && member_application(*heir) != nullptr && runs(*heir) && !stopped_polling(*heir) &&
+      of_consumer(id, *heir, partition).why == Why::kBusy)
+    return {Why::kBusy};
   Cause cause = owner ? of_consumer(id, *owner, partition) : of_group(reader, partition);
   if (owner && cause.why == Why::kNoMetadata) {
     auto* relay = dynamic_cast<const workload::RelayApplication*>(scene_.world.application(*owner));
     if (relay != nullptr && !relay->has_called()) return {Why::kMirrorStarting};
   }
   if (!reader.joins) return cause;
-  if (cause.why == Why::kNoMetadata && history_.partitions().at(ref).predecessor &&
-      is_offset_ahead(scene_, reader.group, partition))
+  if (cause.why == Why::kNoMetadata && former && is_offset_ahead(scene_, reader.group, partition))
     cause.detail =
         "it rejects all metadata as stale, because its group's offset has a leader epoch of the "
         "deleted topic";

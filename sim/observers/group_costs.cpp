@@ -1,6 +1,7 @@
 #include "sim/observers/group_costs.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <typeinfo>
 
 #include "engine/base/note_list.hpp"
@@ -140,7 +141,13 @@ struct GroupCosts::Folder {
       for (PartitionRef ref{topic, PartitionIndex(0)};; ref.partition = ref.partition.next()) {
         const checkers::PartitionState* partition = state.find(ref);
         if (partition == nullptr || partition->deleted || partition->replicas.empty()) break;
-        begin_counting(of, of.partitions[ref], event.time);
+        const auto precedes = [&](const auto& held) {
+          const checkers::PartitionState* former = state.find(held.second);
+          return held.second.partition == ref.partition && former != nullptr &&
+                 former->promise.name == partition->promise.name;
+        };
+        if (std::ranges::none_of(of.held_by_name, precedes))
+          begin_counting(of, of.partitions[ref], event.time);
       }
     }
   }
@@ -235,6 +242,8 @@ struct GroupCosts::Folder {
   }
   void operator()(const note::PartitionRevoked& n) const {
     let_go(group(n.group), event.node, n.partition, event.time);
+    if (group(n.group).held_by_name.erase({event.node, n.partition}) > 0)
+      self.has_new_partitions_ = true;
   }
   // A new partition has no owner until the group notices it.
   void operator()(const note::ReplicaPlaced& n) const {
@@ -244,7 +253,10 @@ struct GroupCosts::Folder {
   void operator()(const note::TopicDeleted& n) const {
     if (self.deleted_.contains(n.topic)) return;
     for (auto& [ref, of] : self.groups_) {
-      std::erase_if(of.held, [&n](const auto& one) { return one.second.topic == n.topic; });
+      const auto is_deleted = [&n](const auto& one) { return one.second.topic == n.topic; };
+      std::ranges::copy_if(of.held, std::inserter(of.held_by_name, of.held_by_name.end()),
+                           is_deleted);
+      std::erase_if(of.held, is_deleted);
       const auto first = of.partitions.lower_bound({n.topic, PartitionIndex(0)});
       auto last = first;
       for (; last != of.partitions.end() && last->first.topic == n.topic; ++last) {
@@ -315,6 +327,8 @@ void GroupCosts::let_go_all(NodeIndex node, Instant now) {
   const auto found = groups_.find(member->second.group);
   if (found == groups_.end()) return;
   Group& group = found->second;
+  if (std::erase_if(group.held_by_name, [node](const auto& one) { return one.first == node; }) > 0)
+    has_new_partitions_ = true;
   for (auto at = group.held.lower_bound({node, PartitionRef{}});
        at != group.held.end() && at->first == node;) {
     const PartitionRef partition = at->second;
@@ -360,8 +374,8 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
                                  reading.jumps.front().from.value();
         if (lag > greatest[of].records) greatest[of] = {lag, ref};
       }
-      const bool wanted =
-          reading.wanted || (reading.awaits_successor && !reading.positioned && !reading.committed);
+      const bool wanted = reading.wanted || (reading.wanted_to_the_end && !reading.committed &&
+                                             reading.positioned_at >= partition.deleted_at);
       if (own != nullptr && own->first_commit != kNever) {
         const std::int64_t lag = own->end_at_first_commit - reading.first_position.value();
         if (reading.positioned_at <= own->first_commit && lag > greatest[of].records)

@@ -51,6 +51,8 @@ class GroupCosts {
     Rebalances rebalances;
     std::map<PartitionRef, Partition> partitions;
     std::set<std::pair<NodeIndex, PartitionRef>> held;
+    // Partitions of deleted topics. A member reads by name, so it owns their successors.
+    std::set<std::pair<NodeIndex, PartitionRef>> held_by_name;
     std::int64_t without_owner = 0;  // partitions now
     Instant since;                   // since when so many
     Duration partition_time;         // until `since`: summed up over the partitions without owner
@@ -98,7 +100,7 @@ class GroupCosts {
   std::map<NodeIndex, std::string> client_ids_;
   std::set<Uuid> deleted_;  // topics
   std::set<PartitionRef> placed_;
-  bool has_new_partitions_ = false;
+  bool has_new_partitions_ = false;  // or one that was held by name is free
 };
 
 }  // namespace logarium::run

@@ -35,11 +35,14 @@ std::string rebalance_line(const GroupReport::Rebalance& one, Instant start, boo
   return out + "\n";
 }
 
-// A group's first rebalance is part of its start, unless it went wrong.
+// The rebalances with which a group starts are no incident, unless they went wrong.
 std::size_t first_incident(const std::vector<GroupReport::Rebalance>& all) {
   // With Kafka's defaults, KIP-848 members need two heartbeats of 5 s to share their partitions.
-  constexpr Duration kUsual = seconds(11);
-  return !all.empty() && all.front().end == "stable" && all.front().took < kUsual ? 1 : 0;
+  constexpr Duration kUsual = seconds(11), kTogether = seconds(1);
+  const auto is_start = [&](const GroupReport::Rebalance& one) {
+    return one.end == "stable" && one.took < kUsual && one.at - all.front().at < kTogether;
+  };
+  return static_cast<std::size_t>(std::ranges::find_if_not(all, is_start) - all.begin());
 }
 
 // The longest ones, in the order in which they began.

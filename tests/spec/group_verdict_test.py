@@ -141,7 +141,7 @@ class Text(Case):
                       self.report({'at': '1s', 'for': '10s', 'pause': 'client(w-1)'}, **newer))
 
     def test_a_join_names_its_members(self):
-        self.assertIn('join g: w-3, w-4',
+        self.assertIn('members 2: w-3, w-4',
                       self.report({'at': '10s', 'join': {'group': 'g', 'members': 2}}))
 
 

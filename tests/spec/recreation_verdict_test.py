@@ -284,5 +284,28 @@ class WaitsAcross(Case):
                                    delta=1)
 
 
+class GroupCounts(Case):
+    def test_the_lag_in_a_deleted_topic_stays_the_greatest(self):
+        """The member has committed none of the 100 records per second when the topic goes."""
+        result = run(clients=[producer(), member()], duration='30s',
+                     faults=[fault(2, 'pause', 'client(consumer-1)', 10),
+                             fault(10, 'delete topic', 't'),
+                             fault(11, 'create topic', {'name': 't'})])
+        self.assertAlmostEqual(result['counts']['greatest lag'], 1000, delta=10)
+
+    def test_a_busy_member_owns_the_new_partition_by_name(self):
+        slow = member(processing={'per record': '20ms'}, config={'max.poll.records': 10})
+        result = run(clients=[producer(), slow], duration='30s', faults=recreated('t', 1))
+        self.assertEqual(result['counts']['rebalances'], 1)
+        self.assertAlmostEqual(result['counts']['time without owner'], 3000, delta=200)
+        self.assertEqual(result['availability']['without_reads'], [])
+
+    def test_a_member_that_crashes_meanwhile_does_not(self):
+        slow = member(processing={'per record': '20ms'}, config={'max.poll.records': 10})
+        result = run(clients=[producer(), slow], phases=[{'chaos': '30s'}],
+                     faults=[*recreated('t', 1), fault(12, 'crash', 'client(consumer-1)')])
+        self.assertGreater(result['counts']['time without owner'], 3000 + 18000)
+
+
 if __name__ == '__main__':
     unittest.main()
