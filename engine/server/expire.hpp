@@ -8,6 +8,8 @@
 // answers that none came. So does one whose rules switch that deadline off.
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "engine/base/effect.hpp"
@@ -34,6 +36,8 @@ struct Expire final : Command {
   NodeId broker;     // kBrokerSession
   std::string name;  // client.id of members | transactional id | topic name
   Duration by;       // kRetention; less than 0 counts as 0
+  // kMemberSession: only these of the members. Input logs lack it: only simulated clients need it.
+  std::optional<std::set<MemberRef>> members;
   [[nodiscard]] std::uint64_t hash() const override;
 };
 

@@ -6,6 +6,7 @@
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/server/expire.hpp"
 
 namespace logarium::server {
 namespace {
@@ -101,9 +102,10 @@ void Groups::on_timer(const Surroundings& with, Cookie cookie) {
   topic_.carry(with, coordinator_);
 }
 
-std::vector<Duration> Groups::end_sessions(const Surroundings& with, const std::string& client_id) {
+std::vector<Duration> Groups::end_sessions(const Surroundings& with, const Expire& command) {
   std::vector<Duration> ended;
-  for (const group::Coordinator::MemberName& member : coordinator_.members_of(client_id)) {
+  for (const group::Coordinator::MemberName& member : coordinator_.members_of(command.name)) {
+    if (command.members && !command.members->contains(member_ref(member.member))) continue;
     if (const auto early = coordinator_.end_session(with.port.step, member))
       ended.push_back(*early);
     // The next removal is decided on what this one has written.

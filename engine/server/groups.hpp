@@ -15,6 +15,8 @@
 
 namespace logarium::server {
 
+struct Expire;
+
 class Groups {
  public:
   Groups(const BrokerConfig& config, const Rules& rules, bool zookeeper);
@@ -26,9 +28,8 @@ class Groups {
   // The answer to what handle() asked of the verifier.
   void verified(const Surroundings& with, const Verifier::Verdict& verdict);
   void on_timer(const Surroundings& with, Cookie cookie);
-  // Ends the sessions of all members with this client id. For each: how long before its time.
-  [[nodiscard]] std::vector<Duration> end_sessions(const Surroundings& with,
-                                                   const std::string& client_id);
+  // Ends the sessions that the command names. For each: how long before its time.
+  [[nodiscard]] std::vector<Duration> end_sessions(const Surroundings& with, const Expire& command);
   // After the replica manager has it.
   void metadata_applied(const Surroundings& with, const metadata::ImageRef& image,
                         const metadata::Delta& delta);

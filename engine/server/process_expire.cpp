@@ -29,7 +29,7 @@ std::vector<Duration> Process::expire(rpc::Port& port, const Expire& command) {
       early = plane_->end_session({port, *this}, command.broker);
       break;
     case Expire::What::kMemberSession:
-      if (groups_) return groups_->end_sessions({port, *replicas_}, command.name);
+      if (groups_) return groups_->end_sessions({port, *replicas_}, command);
       break;
     case Expire::What::kTransaction:
       if (!transactions_) break;

@@ -75,11 +75,10 @@ Duration time_to_first_commit(const scenario::Cluster& cluster, const scenario::
       most = std::max(most, value);
     return most;
   };
-  std::int64_t ms =
-      protocol != member.config.end() && lower_case(protocol->second.text) == "consumer"
-          ? greatest("group.consumer.assignment.interval.ms") +
-                2 * greatest("group.consumer.heartbeat.interval.ms")
-          : 2 * greatest("group.initial.rebalance.delay.ms");
+  std::int64_t ms = protocol != member.config.end() && protocol->second.text == "consumer"
+                        ? greatest("group.consumer.assignment.interval.ms") +
+                              2 * greatest("group.consumer.heartbeat.interval.ms")
+                        : 2 * greatest("group.initial.rebalance.delay.ms");
   if (member.commit == scenario::CommitKind::kAutomatic)
     ms += scenario::config_number(member.config, ConfigKind::kConsumer, "auto.commit.interval.ms");
   return milliseconds(ms) + kMargin;

@@ -92,6 +92,8 @@ ClientNames client_names(const scenario::Model& model) {
                                                   : "client " + own;
     out[node] = name;
     if (!client.group.empty()) out.emplace(client.group, name);
+    if (scenario::is_transactional(client))
+      out.emplace(scenario::transactional_id(client, node), name);
   }
   return out;
 }

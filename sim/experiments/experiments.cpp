@@ -52,13 +52,16 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
   return out;
 }
 
-// A wait names a node or a group. One that names nobody is of all producers of its topic.
+// A wait names a node, a group or a transactional id. One that names nobody is of all producers of
+// its topic.
 bool waits(const scenario::Model& resolved, std::size_t index, const Impact::Wait& wait) {
   const scenario::Client& client = resolved.clients.at(index);
   if (wait.who.empty()) return client.topic == wait.topic;
   return client.group == wait.who ||
          std::ranges::any_of(scenario::client_nodes(resolved), [&](const auto& node) {
-           return node.client == index && node.name == wait.who;
+           return node.client == index &&
+                  (node.name == wait.who ||
+                   scenario::transactional_id(client, node.name) == wait.who);
          });
 }
 

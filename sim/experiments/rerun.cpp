@@ -15,6 +15,7 @@
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/config.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::run {
 namespace {
@@ -31,7 +32,8 @@ const scenario::ConfigMap& own_config(const scenario::Model& model, const std::s
 
 std::int64_t initial_value(const scenario::Model& resolved, const std::string& topic,
                            const std::string& name) {
-  return scenario::topic_number(resolved.cluster.config, own_config(resolved, topic), name);
+  return scenario::topic_number(scenario::common_broker_config(resolved.cluster),
+                                own_config(resolved, topic), name);
 }
 
 // The config's name in this fault; empty if the fault neither sets nor deletes it.

@@ -16,6 +16,7 @@
 #include "sim/judge/producer_settings.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/servers.hpp"
 #include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
@@ -247,7 +248,7 @@ class RecordAdviser {
       advise_client("aborted records", client, "transaction.timeout.ms", text(own),
                     text(enough_ms));
     const std::int64_t most =
-        scenario::config_number(model.cluster.config, scenario::ConfigKind::kServer, limit);
+        scenario::config_number(brokers_, scenario::ConfigKind::kServer, limit);
     if (most < enough_ms)
       advise("aborted records", "client", {"broker:", limit, text(most), text(enough_ms)});
   }
@@ -306,7 +307,7 @@ class RecordAdviser {
 
   // A topic config at the start of the run.
   [[nodiscard]] std::int64_t value_in(const scenario::Topic& topic, const std::string& name) const {
-    return scenario::topic_number(run_.plan().model.cluster.config, topic.config, name);
+    return scenario::topic_number(brokers_, topic.config, name);
   }
 
   // Ten times the value, and no less than twice the run, in whole minutes.
@@ -339,14 +340,15 @@ class RecordAdviser {
   }
 
   void advise_on_expiry(const std::string& count, const std::string& reason) {
-    const std::int64_t minutes = scenario::config_number(
-        run_.plan().model.cluster.config, scenario::ConfigKind::kServer, kOffsetsRetention);
+    const std::int64_t minutes =
+        scenario::config_number(brokers_, scenario::ConfigKind::kServer, kOffsetsRetention);
     advise(count, reason,
            {"broker:", kOffsetsRetention, text(minutes), text(beyond_run(minutes, 60'000))});
   }
 
   Outcome& outcome_;
   const Run& run_;
+  scenario::ConfigMap brokers_ = scenario::common_broker_config(run_.plan().model.cluster);
   std::vector<std::string> addresses_;
   std::map<std::string, Removers> removers_;                           // by topic
   std::map<std::pair<std::string, std::string>, std::size_t> places_;  // in `record_advice`

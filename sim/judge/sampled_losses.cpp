@@ -13,6 +13,7 @@
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/sample_resolution.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::run {
 namespace {
@@ -60,8 +61,9 @@ bool hinders_followers(const Run& run, const scenario::Realised& fired) {
 // records are too rare. An empty topic stands for any.
 bool may_hide_lag(const Run& run, const std::string& topic) {
   const scenario::Model& model = run.plan().model;
-  const Duration lag_time = milliseconds(scenario::config_number(
-      model.cluster.config, scenario::ConfigKind::kServer, "replica.lag.time.max.ms"));
+  const Duration lag_time = milliseconds(
+      scenario::config_number(scenario::common_broker_config(model.cluster),
+                              scenario::ConfigKind::kServer, "replica.lag.time.max.ms"));
   return std::ranges::any_of(run.driver().realised(),
                              [&run](const auto& one) { return hinders_followers(run, one); }) &&
          scenario::resolution_of(model, topic).spacing > std::min(seconds(1), lag_time / 10);

@@ -128,7 +128,7 @@ void add_version(const Model& model, const Installation& installation, Lines& ou
     out.push_back("cluster.metadata: " + installation.name() + " has no ZooKeeper mode");
   const auto is_newer = [](const scenario::Client& client) {
     const auto protocol = client.config.find("group.protocol");
-    return protocol != client.config.end() && lower_case(protocol->second.text) == "consumer";
+    return protocol != client.config.end() && protocol->second.text == "consumer";
   };
   if (installation.release.first < 4 && std::ranges::any_of(model.clients, is_newer))
     out.emplace_back("group.protocol=consumer needs Kafka 4");

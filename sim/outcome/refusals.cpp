@@ -231,15 +231,11 @@ bool limits_a_client(const Run& run, const scenario::faults::SetQuota& quota) {
                                  ? std::string(scenario::kClusterUser)
                                  : scenario::user_of(model.clients[client->second]);
     if (!fits_quota(quota.user, user)) continue;
-    // The producer of a copier has its consumer's id by default.
-    const std::string usual =
-        std::visit([](const auto& one) { return one.client.client_id; }, setup->config);
     const auto has_it = [&]<class Config>(const Config& config) {
       const bool limited = std::is_same_v<Config, ProducerConfig>
                                ? quota.producer_byte_rate.has_value()
                                : quota.consumer_byte_rate.has_value();
-      const std::string& own = config.client.client_id;
-      return fits_quota(id, own.empty() ? usual : own) && (limited || of_all);
+      return fits_quota(id, config.client.client_id) && (limited || of_all);
     };
     if (std::visit(has_it, setup->config) || (setup->producer && has_it(*setup->producer)))
       return true;
@@ -253,11 +249,41 @@ bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
   return quota != nullptr && !limits_a_client(run, *quota);
 }
 
+// Whether no `delete records` of this fault has moved a log start. The offset is the broker's
+// choice when the request arrives.
+bool deleted_no_records(const Run& run, const workload::AdminApplication& admin,
+                        std::size_t fault) {
+  const auto* deletes = run.plan().model.faults[fault].action.as<scenario::faults::DeleteRecords>();
+  if (deletes == nullptr) return false;
+  const TopicPartition named = scenario::faults::partition_of(deletes->partition);
+  const std::vector<CommandId>& commands = run.driver().outcomes()[fault].commands;
+  auto command = commands.begin();
+  for (const scenario::Realised& fired : run.driver().realised()) {
+    if (fired.fault != fault || command == commands.end()) continue;
+    const workload::AdminApplication::Outcome* outcome = admin.outcome(*command++);
+    if (outcome == nullptr || decision_in(*outcome).error != ErrorCode::kNone) return false;
+    const Offset start(protocol::as<protocol::DeleteRecordsResponse>(*outcome->response)
+                           .topics.at(0)
+                           .partitions.at(0)
+                           .low_watermark);
+    const auto had_less = [&](const checkers::PartitionState& one) {
+      return one.promise.name == named.topic && one.ref.partition == named.partition &&
+             one.retained_from(fired.event) < start && start <= one.retained_from(UINT64_MAX);
+    };
+    const bool moved = run.world().options().foreign != nullptr
+                           ? start > Offset(0)
+                           : std::ranges::any_of(run.suite().state().partitions(), had_less);
+    if (moved) return false;
+  }
+  return true;
+}
+
 std::optional<IdleFault::Kind> never_carried_out(const Run& run,
                                                  const workload::AdminApplication& admin,
                                                  std::size_t fault) {
   const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
-  if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
+  if (asked.needless == asked.applied || deleted_no_records(run, admin, fault))
+    return IdleFault::Kind::kNotNeeded;
   const scenario::Action& action = run.plan().model.faults[fault].action;
   const auto* of_group = action.as<scenario::faults::ChangeGroupConfig>();
   if (is_quota_of_nobody(run, action) ||

@@ -363,10 +363,11 @@ class Builder {
   world::NodeIndex add_with_both(const Client& client, const std::string& name) {
     Properties writing = properties_of(client.producer_config);
     if (is_transactional(client)) writing["transactional.id"] = transactional_id(client, name);
-    const auto producer = parse_producer_config(writing);
-    ENSURE(producer.ok());
     Properties reading = properties_of(client.config);
     reading.try_emplace("client.id", name);
+    if (writing["client.id"].empty()) writing["client.id"] = reading["client.id"];
+    const auto producer = parse_producer_config(writing);
+    ENSURE(producer.ok());
     reading.try_emplace("isolation.level", "read_committed");
     reading.try_emplace("auto.offset.reset", "earliest");
     const std::string& id = producer.value().transactional_id;

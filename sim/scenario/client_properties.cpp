@@ -7,6 +7,7 @@
 #include <set>
 
 #include "engine/config/client_config.hpp"
+#include "engine/config/value_text.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -77,6 +78,12 @@ void settle_client_properties(Model& model, Findings& findings) {
     const bool produces = client.kind == ClientKind::kProducer;
     take_unused(produces ? ConfigKind::kProducer : ConfigKind::kConsumer, client.config);
     take_unused(ConfigKind::kProducer, client.producer_config);
+    // Kafka's consumer takes it in any case.
+    if (const auto protocol = client.config.find("group.protocol");
+        protocol != client.config.end()) {
+      protocol->second.text = lower_case(protocol->second.text);
+      for (std::string& choice : protocol->second.pick) choice = lower_case(choice);
+    }
     take_group_id(client, fmt::format("clients[{}].{}", i, kind_name(client.kind)), findings);
   }
   model.unused_client_configs.assign(unused.begin(), unused.end());

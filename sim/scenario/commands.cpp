@@ -28,9 +28,10 @@ void Commands::send_next(world::World& world, const std::string& queue) {
   }
 }
 
-bool Commands::any_of(std::size_t fault) const {
-  return std::ranges::any_of(open_,
-                             [&](const auto& one) { return one.second.asked.fault == fault; });
+std::set<std::size_t> Commands::faults() const {
+  std::set<std::size_t> out;
+  for (const auto& [id, open] : open_) out.insert(open.asked.fault);
+  return out;
 }
 
 std::vector<CommandRef> Commands::in(const std::string& queue) const {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,8 @@ class Commands {
   // Sends the first command of the queue, unless it has been sent. Call it after an answer.
   void send_next(world::World& world, const std::string& queue);
   [[nodiscard]] bool empty() const { return open_.empty(); }
-  [[nodiscard]] bool any_of(std::size_t fault) const;
+  // The faults that have asked.
+  [[nodiscard]] std::set<std::size_t> faults() const;
   // The oldest first.
   [[nodiscard]] std::vector<CommandRef> in(const std::string& queue) const;
   // Those that the event answers.

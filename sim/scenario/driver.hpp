@@ -245,6 +245,7 @@ class Driver final : public world::Observer {
   // driver_faults.cpp
   void fire(world::World& world, std::size_t index);
   void keep_budget(std::size_t index, Hit& hit);
+  [[nodiscard]] bool has_rival(const Action& action) const;
   // Fires the wipe that follows bit rot again later, if the budget refuses it and chaos goes on.
   bool postpone_repair(const world::World& world, std::size_t index,
                        const std::vector<world::NodeIndex>& aimed);

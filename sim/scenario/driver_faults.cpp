@@ -54,6 +54,21 @@ bool is_needless(const Action& action, const Hit& hit, const world::World& world
              : operation->changes_nothing(*image, world);
 }
 
+// Whether a request of `pending` may change what is_needless() looks at for `action`.
+bool may_interfere(const Action& pending, const Action& action) {
+  const auto is_config = [](const Action& one) {
+    return one.as<faults::ConfigChange>() != nullptr ||
+           one.as<faults::ThrottleReplication>() != nullptr;
+  };
+  if (action.as<faults::Subscribe>() != nullptr) return false;
+  if (action.as<faults::SetQuota>() != nullptr) return pending.as<faults::SetQuota>() != nullptr;
+  if (pending.as<faults::CreateTopic>() != nullptr || pending.as<faults::DeleteTopic>() != nullptr)
+    return true;
+  if (is_config(action)) return is_config(pending);
+  return pending.as<faults::MoveCoordinator>() != nullptr ||
+         pending.subjects().partition == action.subjects().partition;
+}
+
 // Whether it creates a topic that exists with other numbers of partitions or replicas.
 bool finds_other_topic(const Action& action, const Watch& watch) {
   const auto* creates = action.as<faults::CreateTopic>();
@@ -163,6 +178,16 @@ bool Driver::postpone_repair(const world::World& world, std::size_t index,
   return true;
 }
 
+// An operation that is under way may change the state first.
+bool Driver::has_rival(const Action& action) const {
+  return std::ranges::any_of(commands_.faults(), [&](std::size_t other) {
+    const Action& pending = plan_->model.faults[other].action;
+    const bool idle = pending.descriptor().span == Descriptor::Span::kInstant &&
+                      outcomes_[other].needless == outcomes_[other].applied;
+    return !idle && may_interfere(pending, action);
+  });
+}
+
 void Driver::fire(world::World& world, std::size_t index) {
   FaultOutcome& outcome = outcomes_[index];
   if (outcome.withdrawn) return;
@@ -197,8 +222,7 @@ void Driver::fire(world::World& world, std::size_t index) {
     outcome.why_not.insert(Idle::kOverBudget);
     return;
   }
-  // An operation that is under way may change the state first.
-  const bool needless = commands_.empty() && is_needless(fault.action, hit, world, watch_);
+  const bool needless = is_needless(fault.action, hit, world, watch_) && !has_rival(fault.action);
   const bool conflicts = finds_other_topic(fault.action, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool waits = kind.hits_messages() && openness_ != Openness::kClosed;

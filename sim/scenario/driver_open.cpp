@@ -139,7 +139,7 @@ Progress Driver::progress(const world::World& world, std::size_t index) const {
   out.effects = out.tally.hits;
   if (kind.fires == Descriptor::Fires::kWhenInjected)
     out.tally.seen = out.tally.hits = outcome.applied;
-  out.asking = commands_.any_of(index);
+  out.asking = commands_.faults().contains(index);
   const auto strikes = static_cast<std::uint64_t>(fault.every ? fault.times.value() : 1);
   out.waiting = stage_ == Stage::kChaos && !outcome.withdrawn && outcome.fired < strikes;
   out.occurrences = triggers_.seen(key_of_fault(index)).value_or(outcome.occurrences);

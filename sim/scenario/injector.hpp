@@ -28,7 +28,7 @@ class Driver::Injector final : public Schedule {
       : driver_(driver),
         world_(world),
         fault_(driver.plan_->model.faults[index]),
-        backend_(world, *driver.roster_, driver.shutdowns_, driver.commands_, index),
+        backend_(world, *driver.roster_, driver.watch_, driver.shutdowns_, driver.commands_, index),
         injection_{backend_, *this, driver.situation(), driver.random_[index], hit, std::nullopt} {
     if (driver.openness_ == Openness::kClosed) return;
     injection_.open_draws =

@@ -81,7 +81,7 @@ void add_unapplied_configs(const Cluster& cluster, std::vector<std::string>& out
 // Empty if it is drawn.
 std::string group_protocol_of(const Client& client) {
   const auto given = client.config.find("group.protocol");
-  return given == client.config.end() ? "classic" : lower_case(given->second.text);
+  return given == client.config.end() ? "classic" : given->second.text;
 }
 
 // Each group protocol has its own broker configs.
@@ -354,6 +354,16 @@ void add_limits_on_members(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+void add_late_starts(const Model& model, std::vector<std::string>& out) {
+  if (std::ranges::count(model.phases, PhaseKind::kQuiesce, &Phase::kind) == 0) return;
+  const Course course = course_of(model);
+  for (const Client& client : model.clients) {
+    if (client.start.least() < course.chaos.greatest() + course.quiesce_within.greatest()) continue;
+    out.push_back(printable(client_name(client)) +
+                  " starts at the heal, because its \"start\" is beyond the phase \"quiesce\"");
+  }
+}
+
 void add_small_buffers(const Model& model, std::vector<std::string>& out) {
   for (const Client& client : model.clients) {
     if (client.kind == ClientKind::kConsumer) continue;
@@ -452,6 +462,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_capped_backoffs(model, out);
   add_unread_by_own_assignment(model, out);
   add_limits_on_members(model, out);
+  add_late_starts(model, out);
   add_small_buffers(model, out);
   add_replaced_links(model.network, roster, out);
   add_other_protocol(model, out);

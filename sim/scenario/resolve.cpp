@@ -276,6 +276,13 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   }
   std::vector<Fault> faults = std::exchange(plan.model.faults, {});
   plan.model = drawn(plan.model, random);
+  const auto starts_late = [&plan](const Client& client) {
+    return client.start.duration() >= plan.chaos + plan.quiesce_within;
+  };
+  if (std::ranges::count(model.phases, PhaseKind::kQuiesce, &Phase::kind) == 0 &&
+      std::ranges::any_of(plan.model.clients, starts_late))
+    plan.quiesce_within =
+        std::max(plan.quiesce_within, Duration{model.duration.greatest()} - plan.chaos);
   if (has_groups(plan.model)) add_offsets_topic(plan.model);
   if (has_transactions(plan.model)) add_transaction_topic(plan.model);
   // Over tcp nothing comes twice: a scenario that draws its network has this fault in the other

@@ -20,7 +20,7 @@ struct NodeKinds {
   unsigned some = 0, all = 0;
 };
 
-NodeKinds kinds_of(const Target& target) {
+NodeKinds kinds_of(const Model& model, const Target& target) {
   switch (target.kind) {
     case TargetKind::kBrokers:
       return {kBrokerNodes, kBrokerNodes};
@@ -34,7 +34,7 @@ NodeKinds kinds_of(const Target& target) {
     case TargetKind::kLabel:
       return {kAllNodes, 0};
     case TargetKind::kRandom:
-      return {kinds_of(target.inner.front()).some, 0};
+      return {kinds_of(model, target.inner.front()).some, 0};
     case TargetKind::kClients:
       return {kClientNodes, kClientNodes};
     case TargetKind::kClient:
@@ -46,11 +46,12 @@ NodeKinds kinds_of(const Target& target) {
     case TargetKind::kMinority:
     case TargetKind::kMajority:
       return {kControllerNodes, 0};
+    case TargetKind::kRack:
+      return {kBrokerNodes | (model.cluster.controller_racks.empty() ? 0 : kControllerNodes), 0};
     case TargetKind::kLeader:
     case TargetKind::kFollower:
     case TargetKind::kIsr:
     case TargetKind::kReplicas:
-    case TargetKind::kRack:
     case TargetKind::kBroker:
     case TargetKind::kCoordinator:
     case TargetKind::kTransactionCoordinator:
@@ -59,10 +60,10 @@ NodeKinds kinds_of(const Target& target) {
   return {kAllNodes, 0};
 }
 
-NodeKinds kinds_of(const std::vector<std::string>& targets) {
+NodeKinds kinds_of(const Model& model, const std::vector<std::string>& targets) {
   NodeKinds out;
   for (const std::string& text : targets) {
-    const NodeKinds one = kinds_of(parse_target(text).target.value_or(Target{}));
+    const NodeKinds one = kinds_of(model, parse_target(text).target.value_or(Target{}));
     out = {out.some | one.some, out.all | one.all};
   }
   return out;
@@ -150,7 +151,8 @@ bool are_only(ClientKind kind, const std::vector<std::string>& targets, const Mo
 
 // Of the nodes alone, whatever their messages.
 std::string_view never_meet(const Model& model, const Action& action) {
-  const unsigned from = kinds_of(action->from).some, to = kinds_of(action->receivers()).some;
+  const unsigned from = kinds_of(model, action->from).some,
+                 to = kinds_of(model, action->receivers()).some;
   if (action.descriptor().layer == faults::Layer::kDisk && to == kClientNodes)
     return "clients have no disk";
   if (!action.descriptor().is_link() || from == 0 || to == 0) return {};
@@ -181,7 +183,7 @@ std::string never_matches(const Model& model, const Action& action) {
     return "a consumer sends no Produce";
   if (api->key == protocol::ApiKey::kFetch && are_only(ClientKind::kProducer, action->from, model))
     return "a producer sends no Fetch";
-  const NodeKinds from = kinds_of(action->from), to = kinds_of(action->receivers());
+  const NodeKinds from = kinds_of(model, action->from), to = kinds_of(model, action->receivers());
   // On a link, a side that is left out is all other nodes.
   const bool link = action.descriptor().is_link();
   // In ZooKeeper mode, too, the controller is a broker.

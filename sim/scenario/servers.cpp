@@ -215,4 +215,19 @@ ConfigMap broker_config(const Cluster& cluster, std::int64_t broker) {
   return all;
 }
 
+ConfigMap common_broker_config(const Cluster& cluster) {
+  ConfigMap all = cluster.config;
+  if (cluster.per_broker.empty()) return all;
+  const std::vector<std::int64_t> ids = broker_ids(cluster);
+  ConfigMap common = broker_config(cluster, ids.front());
+  for (const std::int64_t id : ids) {
+    const ConfigMap own = broker_config(cluster, id);
+    std::erase_if(common, [&own](const auto& entry) {
+      return !own.contains(entry.first) || own.at(entry.first) != entry.second;
+    });
+  }
+  for (auto& [name, value] : common) all[name] = std::move(value);
+  return all;
+}
+
 }  // namespace logarium::scenario

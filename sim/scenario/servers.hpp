@@ -45,5 +45,7 @@ void complete_servers(Model& model, Findings& findings);
 [[nodiscard]] bool is_cluster_wide(const Cluster& cluster, std::string_view config);
 // The cluster's config with the broker's own entries.
 [[nodiscard]] ConfigMap broker_config(const Cluster& cluster, std::int64_t broker);
+// The cluster's config with the entries that all brokers have in common.
+[[nodiscard]] ConfigMap common_broker_config(const Cluster& cluster);
 
 }  // namespace logarium::scenario

@@ -213,12 +213,9 @@ class Setter {
     const bool of_groups =
         name == "min.insync.replicas" && std::ranges::any_of(model_.clients, is_member) &&
         std::ranges::count(model_.topics, group::kOffsetsTopic, &Topic::name) == 0;
-    // Both internal topics inherit this one.
-    const bool of_syncs =
-        name == "log.flush.interval.messages" &&
-        (std::ranges::any_of(model_.clients, is_member) || has_transactions(model_));
-    const bool shadowed =
-        of_topic != nullptr && !of_groups && !of_syncs && every_topic_sets(of_topic->name);
+    const bool shadowed = of_topic != nullptr && !of_groups &&
+                          !reaches_internal_topics(of_topic->name) &&
+                          every_topic_sets(of_topic->name);
     const bool changed = changed_;
     // With a kept budget the offsets topic has another min.insync.replicas.
     const bool unsure =
@@ -268,7 +265,21 @@ class Setter {
     }
     return out;
   }
+  // They are compacted, and have their own values of the other configs here.
+  [[nodiscard]] bool reaches_internal_topics(std::string_view name) const {
+    const bool groups = std::ranges::any_of(model_.clients, is_member);
+    if (name == "unclean.leader.election.enable") return groups;
+    return (groups || has_transactions(model_)) && !name.starts_with("retention.") &&
+           name != "cleanup.policy" && name != "segment.bytes" && name != "compression.type" &&
+           name != "min.insync.replicas";
+  }
+  // For the whole run.
   [[nodiscard]] bool every_topic_sets(const std::string& name) const {
+    const auto deletes = [&name](const Fault& fault) {
+      const auto* change = fault.action.as<faults::ChangeConfig>();
+      return change != nullptr && change->deletes(name);
+    };
+    if (std::ranges::any_of(model_.faults, deletes)) return false;
     return !model_.topics.empty() && std::ranges::all_of(all_topics(), [&name](const Topic& one) {
       return one.config.contains(name);
     });

@@ -28,6 +28,8 @@ bool Watch::on_note(world::NodeIndex node, const Note& note, NodeId id) {
     known = std::max(known.value_or(Offset(0)), moved->high_watermark);
   } else if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
     groups_[changed->group][id] = {++group_reports_, *changed};
+  } else if (const auto* joined = note.get_if<note::MemberJoined>()) {
+    members_[node].insert(joined->member);
   } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
     Partition& partition = partitions_[committed->partition];
     const bool known = partition.partition_epoch == committed->partition_epoch &&

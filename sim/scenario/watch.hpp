@@ -35,8 +35,8 @@ class Watch {
     return NoteSet::of<note::PartitionCommitted, note::ReplicaPlaced, note::ControllerActive,
                        note::QuorumRoleChanged, note::TopicCreated, note::TopicDeleted,
                        note::ControllerKnown, note::ZooKeeperRoleChanged, note::BrokerRegistered,
-                       note::BrokerFenced, note::BrokerUnfenced,
-                       note::BrokerInControlledShutdown>();
+                       note::BrokerFenced, note::BrokerUnfenced, note::BrokerInControlledShutdown,
+                       note::MemberJoined>();
   }
   // Frequent notes that only state predicates need.
   [[nodiscard]] static constexpr NoteSet of_states() {
@@ -55,6 +55,10 @@ class Watch {
   // What its coordinator reported last or, until that has loaded the group, an earlier one; null
   // before any did.
   [[nodiscard]] const note::GroupStateChanged* group(const std::string& name) const;
+  // The member ids with which the client has joined its group.
+  [[nodiscard]] std::set<MemberRef> members_at(world::NodeIndex client) const {
+    return members_.contains(client) ? members_.at(client) : std::set<MemberRef>();
+  }
   // The id of the newest topic of that name; empty before it is known.
   [[nodiscard]] std::optional<Uuid> topic_id(const std::string& topic) const;
   // Notes tell of topics by id only: those that exist and whose name is not known yet.
@@ -88,6 +92,7 @@ class Watch {
   };
   std::map<GroupRef, std::map<NodeId, GroupReport>> groups_;  // the last of each coordinator
   std::uint64_t group_reports_ = 0;
+  std::map<world::NodeIndex, std::set<MemberRef>> members_;
   cluster::Controllers controllers_;
 };
 

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "engine/base/note_host.hpp"
+#include "engine/client/client_node.hpp"
 #include "engine/client/command.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -74,12 +75,13 @@ metadata::ImageRef WorldBackend::image(NodeIndex server) const {
 
 // The server that keeps the deadline acts; the others answer that they have none.
 bool WorldBackend::expire(server::Expire::What what, NodeId broker, const std::string& name,
-                          Duration by) {
+                          Duration by, std::optional<std::set<MemberRef>> members) {
   const auto command = std::make_shared<server::Expire>();
   command->what = what;
   command->broker = broker;
   command->name = name;
   command->by = by;
+  command->members = std::move(members);
   const bool of_ensemble =
       what == server::Expire::What::kBrokerSession && !roster_.zookeepers.empty();
   bool any = false;
@@ -92,6 +94,27 @@ bool WorldBackend::expire(server::Expire::What what, NodeId broker, const std::s
         any;
   }
   return any;
+}
+
+std::string WorldBackend::client_id_of(NodeIndex client) const {
+  if (const std::string* real = roster_.client_id_of(client)) return *real;
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(world_.setup(client).get());
+  if (setup == nullptr) return world_.name(client);
+  return std::visit([](const auto& config) { return config.client.client_id; }, setup->config);
+}
+
+// The client id also finds a member that has not completed its first join.
+bool WorldBackend::expire_member(NodeIndex client) {
+  const std::string id = client_id_of(client);
+  bool shared = false;
+  for (NodeIndex other(0); other.value() < world_.size(); other = other.next()) {
+    shared = shared || (other != client && world_.kind(other) == world::NodeKind::kClient &&
+                        client_id_of(other) == id);
+  }
+  return expire(server::Expire::What::kMemberSession, {}, id, {},
+                shared && roster_.client_id_of(client) == nullptr
+                    ? std::optional(watch_.members_at(client))
+                    : std::nullopt);
 }
 
 bool WorldBackend::expire_sessions(const std::vector<NodeIndex>& nodes) {
@@ -107,8 +130,7 @@ bool WorldBackend::expire_sessions(const std::vector<NodeIndex>& nodes) {
       any = expire(What::kBrokerSession, world_.node_id(node), {}, {}) || any;
       continue;
     }
-    const std::string* real = roster_.client_id_of(node);
-    any = expire(What::kMemberSession, {}, real != nullptr ? *real : world_.name(node), {}) || any;
+    any = expire_member(node) || any;
   }
   return any;
 }

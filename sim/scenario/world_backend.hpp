@@ -1,6 +1,7 @@
 #pragma once
 // WorldBackend: the simulated world as the Backend of one fault.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "sim/scenario/build.hpp"
 #include "sim/scenario/commands.hpp"
 #include "sim/scenario/faults/backend.hpp"
+#include "sim/scenario/watch.hpp"
 #include "sim/workload/admin_actions.hpp"
 #include "sim/world/world.hpp"
 
@@ -28,10 +30,11 @@ struct Shutdowns {
 class WorldBackend final : public Backend {
  public:
   // `fault` is its index in the plan.
-  WorldBackend(world::World& world, const Roster& roster, Shutdowns& shutdowns, Commands& commands,
-               std::size_t fault)
+  WorldBackend(world::World& world, const Roster& roster, const Watch& watch, Shutdowns& shutdowns,
+               Commands& commands, std::size_t fault)
       : world_(world),
         roster_(roster),
+        watch_(watch),
         shutdowns_(shutdowns),
         commands_(commands),
         fault_(fault),
@@ -40,8 +43,8 @@ class WorldBackend final : public Backend {
   [[nodiscard]] world::ProcessState state(NodeIndex node) const override {
     return world_.state(node);
   }
-  [[nodiscard]] bool has_run(NodeIndex node) const override {
-    return world_.incarnation(node).value() > 0;
+  [[nodiscard]] Incarnation incarnation(NodeIndex node) const override {
+    return world_.incarnation(node);
   }
   [[nodiscard]] bool is_stopping(NodeIndex node) const override {
     return shutdowns_.stopping.contains(node) && !shutdowns_.to_restart.contains(node);
@@ -111,10 +114,14 @@ class WorldBackend final : public Backend {
 
  private:
   bool shut_down(NodeIndex node, std::set<NodeIndex>& noted);
-  bool expire(server::Expire::What what, NodeId broker, const std::string& name, Duration by);
+  bool expire(server::Expire::What what, NodeId broker, const std::string& name, Duration by,
+              std::optional<std::set<MemberRef>> members = {});
+  bool expire_member(NodeIndex client);
+  [[nodiscard]] std::string client_id_of(NodeIndex client) const;
 
   world::World& world_;
   const Roster& roster_;
+  const Watch& watch_;
   Shutdowns& shutdowns_;
   Commands& commands_;
   std::size_t fault_;

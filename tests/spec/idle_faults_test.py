@@ -123,6 +123,72 @@ class Idle(unittest.TestCase):
                               cluster={'brokers': 1}),
                          {'a': 'it would have exceeded the fault budget'})
 
+    def test_a_bandwidth_above_another_one(self):
+        def limit(label, rate):
+            return lasting(label, 'bandwidth', {'from': 'broker(1)', 'limit': rate})
+        self.assertEqual(list(idle(limit('low', '100KiB/s'), limit('high', '10MiB/s'))), ['high'])
+        self.assertEqual(idle(limit('a', '100KiB/s'), limit('b', '100KiB/s')), {})
+
+    def test_admin_requests_at_the_same_instant(self):
+        def at_once(**actions):
+            return sorted(idle(*({'label': name, 'at': '1s', **one}
+                                 for name, one in actions.items())))
+
+        def retention(ms):
+            return {'change config': {'topic': 't', 'config': {'retention.ms': ms}}}
+
+        def replicas(*ids):
+            return {'reassign': {'partition': 't-0', 'replicas': ids}}
+        usual = retention(604800000)
+        self.assertEqual(at_once(a={'add partitions': {'topic': 't', 'partitions': 2}}, b=usual),
+                         ['b'])
+        self.assertEqual(at_once(a=usual, b=usual, c=replicas(1, 2, 3)), ['a', 'b', 'c'])
+        self.assertEqual(at_once(a=retention(9_000_000), b=usual), [])
+        self.assertEqual(at_once(a=replicas(3, 2, 1), b=replicas(1, 2, 3)), [])
+
+    def test_delete_records_counts_by_what_it_has_deleted(self):
+        def deletes(at):
+            return {'label': 'a', 'at': at, 'delete records': 't-0'}
+        late = [producer(start='1500ms')]
+        # The admin client waits for broker 3 until records have come.
+        self.assertEqual(idle({'at': '0s', 'for': '5s', 'pause': 'broker(3)'}, deletes('1s'),
+                              topics=[{'name': 't', 'assignment': [[1, 2]]}], clients=late), {})
+        # The high watermark stays at 0.
+        cut = {'at': '0s', 'for': '6s', 'cut': {'from': 'broker(3)', 'to': 'broker(1)'}}
+        self.assertEqual(list(idle(cut, deletes('3s'), clients=late)), ['a'])
+        self.assertEqual(idle(deletes('3s'), clients=late), {})
+        self.assertEqual(list(idle({**deletes('3s'), 'label': 'first'}, deletes('4s'),
+                                   clients=[producer(records=10)])), ['a'])
+
+    def test_a_rack_may_hold_a_controller(self):
+        error = {'target': ['rack(a)', 'rack(b)', 'rack(c)'], 'api': 'BrokerHeartbeat',
+                 'error': 'NOT_CONTROLLER'}
+        for more, warns in ({'controller racks': ['a', 'b', 'c']}, False), ({}, True):
+            done = call(['scenario', 'validate'], {'cluster': {'racks': ['a', 'b', 'c'], **more},
+                                                   'faults': [lasting('a', 'error code', error)]})
+            self.assertEqual('can never match' in done.stdout + done.stderr, warns)
+
+
+class Expire(unittest.TestCase):
+    def expired(self, *clients):
+        result = run(strict=True, topics=[{'name': 't', 'partitions': 2}], clients=list(clients),
+                     faults=[{'at': '15s', 'expire': 'client(a-1)'}])
+        self.assertEqual(result['verdict'], 'pass', result['reasons'])
+        return [reason['member'] for group in result['groups'] for one in group['rebalances']
+                for reason in one['reasons'] if 'expired' in reason['reason']]
+
+    def test_it_finds_its_member_whatever_the_client_id(self):
+        for protocol in 'classic', 'consumer':
+            config = {'client.id': 'app', 'group.protocol': protocol}
+            for count in 1, 2:
+                self.assertEqual(self.expired(member(name='a', count=count, config=config)),
+                                 ['a-1'])
+
+    def test_it_spares_another_client_with_its_name_as_id(self):
+        self.assertEqual(self.expired(member(name='a'),
+                                      member(name='b', group='h', config={'client.id': 'a-1'})),
+                         ['a-1'])
+
 
 if __name__ == '__main__':
     unittest.main()

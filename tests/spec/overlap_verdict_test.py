@@ -150,6 +150,12 @@ class Overlaps(Case):
             self.outage(during(10, 30, crash='broker(1)'), {'at': '12s', 'restart': 'broker(1)'},
                         {'at': '25s', 'crash': 'broker(1)'}), 51, delta=1.5)
 
+    def test_a_crash_that_is_over_does_not_restart_a_broker_that_has_exited_since(self):
+        # It starts at the heal, after 50 s, long after its session has ended.
+        self.assertAlmostEqual(
+            self.outage(during(1, 30, crash='broker(1)'), {'at': '2s', 'restart': 'broker(1)'},
+                        during(20, 21, **{'disk full': 'broker(1)'})), 51, delta=1.5)
+
     def test_a_fault_begins_as_the_last_one_ends(self):
         for first, second in ('crash', 'crash'), ('pause', 'pause'), ('stop', 'crash'):
             faults = during(5, 15, **{first: 'broker(1)'}), during(15, 25, **{second: 'broker(1)'})

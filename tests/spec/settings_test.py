@@ -68,6 +68,21 @@ class Settings(unittest.TestCase):
             self.assertEqual([note in line for line in notes] if note else notes,
                              [True] if note else [], setting)
 
+    def test_a_default_that_every_topic_overrides_may_reach_others(self):
+        member = {'consumer': {'group': 'g', 'topics': 'a'}}
+        own = {'max.message.bytes': 100000, 'retention.ms': 100000}
+        deletes = {'at': '1s', 'change config': {'topic': 'a', 'delete': 'retention.ms'}}
+        for setting, clients, faults, code in (
+            ('broker:message.max.bytes=50', [member], [], 1),  # __consumer_offsets refuses commits
+            ('broker:message.max.bytes=50', [], [], BAD_INPUT),
+            ('broker:log.retention.ms=5000', [member], [], BAD_INPUT),
+            ('broker:log.retention.ms=5000', [], [deletes], 0),
+        ):
+            self.scenario.write_text(json.dumps({
+                **SMALL, 'topics': [{'name': 'a', 'config': own}], 'faults': faults,
+                'clients': [SMALL['clients'][0], *clients]}))
+            run('run', self.scenario, '--set', setting, code=code)
+
     def test_a_varied_setting_that_a_later_one_overrides_is_refused(self):
         wide, narrow = 'client:linger.ms=1,200', 'linger.ms=5,50'
         done = run('compare', self.scenario, '--vary', wide, '--vary', narrow, code=BAD_INPUT)

@@ -6,8 +6,6 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
-#include "engine/replica/manager.hpp"
-#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/security.hpp"
@@ -40,19 +38,6 @@ std::vector<NodeId> final_replicas(const Injection& in, const TopicPartition& na
     std::erase_if(replicas, [&leaving](NodeId id) { return std::ranges::count(leaving, id) > 0; });
   }
   return replicas;
-}
-
-// Null unless the partition exists and its leader runs.
-const replica::Partition* leading_replica(const metadata::Topic* topic, PartitionIndex index,
-                                          const world::World& world) {
-  const metadata::Partition* partition = topic == nullptr ? nullptr : topic->partition(index);
-  for (NodeIndex node(0); partition != nullptr && node.value() < world.size(); node = node.next()) {
-    const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
-    if (server != nullptr && server->replicas() != nullptr &&
-        partition->leader == world.node_id(node))
-      return server->replicas()->find({topic->id, index});
-  }
-  return nullptr;
 }
 
 }  // namespace
@@ -123,15 +108,6 @@ bool Reassign::changes_nothing(const metadata::Image& image, const world::World&
   const metadata::Topic* topic = image.topic(named.topic);
   const metadata::Partition* now = topic == nullptr ? nullptr : topic->partition(named.partition);
   return now != nullptr && !now->reassigning() && std::ranges::equal(now->replicas, brokers());
-}
-
-bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::World& world) const {
-  const TopicPartition named = partition_of(partition);
-  const metadata::Topic* topic = image.topic(named.topic);
-  if (topic == nullptr || topic->partition(named.partition) == nullptr) return false;
-  if (const replica::Partition* leader = leading_replica(topic, named.partition, world))
-    return leader->log_start() >= (before < 0 ? leader->log_end() : Offset(before));
-  return before == 0;
 }
 
 void ResetOffsets::fields(Visitor& v) {

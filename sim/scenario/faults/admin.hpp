@@ -222,8 +222,6 @@ struct DeleteRecords final : Described<DeleteRecords, AdminFault> {
     v.integer({"before", "An offset; -1: the high watermark."}, before,
               {Unit::kCount, -1, std::int64_t{1} << 60});
   }
-  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
-                                     const world::World& world) const override;
   bool apply(Injection& in) const override {
     const auto offset = before < 0 ? std::nullopt : std::optional(Offset(before));
     return in.backend.request(workload::delete_records(partition_of(partition), offset), {});

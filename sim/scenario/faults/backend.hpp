@@ -45,7 +45,8 @@ class Backend {
 
   // ---- processes --------------------------------------------------------------------------------
   [[nodiscard]] virtual world::ProcessState state(NodeIndex node) const = 0;
-  [[nodiscard]] virtual bool has_run(NodeIndex node) const = 0;
+  [[nodiscard]] virtual Incarnation incarnation(NodeIndex node) const = 0;
+  [[nodiscard]] bool has_run(NodeIndex node) const { return incarnation(node).value() > 0; }
   // Whether a shutdown that stop() began is under way, and no start is to follow yet.
   [[nodiscard]] virtual bool is_stopping(NodeIndex node) const = 0;
   [[nodiscard]] virtual NodeId id(NodeIndex node) const = 0;

@@ -7,12 +7,14 @@
 
 namespace logarium::scenario::faults {
 
-// For undo(): whether a later fault keeps the process down. One without an end of its own does so
-// only if the process has run in between, so that a wipe leaves the restart to the crash before it.
-inline bool stays_down(const Injection& in, NodeIndex node) {
-  return std::ranges::any_of(in.schedule.others(node), [&](const Schedule::Active& other) {
-    return other.later && other.fault->descriptor().span == Span::kDowntime &&
-           (other.ends || other.hit->incarnations.at(node) != in.hit.incarnations.at(node));
+// For undo(): whether the process has not run since, and no later fault keeps it down. Only one
+// with an end of its own does, so that a wipe leaves the restart to the crash before it.
+inline bool is_to_start(const Injection& in, NodeIndex node) {
+  const auto then = in.hit.incarnations.find(node);
+  if (then != in.hit.incarnations.end() && then->second != in.backend.incarnation(node))
+    return false;
+  return std::ranges::none_of(in.schedule.others(node), [](const Schedule::Active& other) {
+    return other.later && other.ends && other.fault->descriptor().span == Span::kDowntime;
   });
 }
 
@@ -20,7 +22,7 @@ inline bool stays_down(const Injection& in, NodeIndex node) {
 struct ProcessDeath : NodeFault {
   void undo(Injection& in) const override {
     for (const NodeIndex node : in.hit.nodes) {
-      if (!stays_down(in, node) && !in.schedule.comes_later(node)) in.backend.start(node);
+      if (is_to_start(in, node) && !in.schedule.comes_later(node)) in.backend.start(node);
     }
   }
 };
@@ -68,7 +70,7 @@ struct GracefulStop : NodeFault {
   bool apply(Injection& in) const override { return in.for_each_node(&Backend::stop); }
   void undo(Injection& in) const override {
     for (const NodeIndex node : in.hit.nodes) {
-      if (!stays_down(in, node)) in.backend.start_when_stopped(node);
+      if (is_to_start(in, node)) in.backend.start_when_stopped(node);
     }
   }
 };

@@ -20,7 +20,7 @@ class CallLog final : public Backend, public Schedule {
   Model empty;
 
   world::ProcessState state(NodeIndex) const override { return world::ProcessState::kUp; }
-  bool has_run(NodeIndex) const override { return true; }
+  Incarnation incarnation(NodeIndex) const override { return Incarnation(1); }
   NodeId id(NodeIndex) const override { return NodeId(1); }
   bool start(NodeIndex node) override { return log("start", node); }
   bool stop(NodeIndex node) override { return log("stop", node); }
