@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "engine/base/text_encoding.hpp"
+#include "engine/zk_mode/defaults.hpp"
 #include "sim/lab/plans.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/servers.hpp"
@@ -81,7 +82,15 @@ Result<scenario::Model> model_of_lab(const LabVerb& verb) {
   }
   model = with_settings(std::move(model).value(), settings, scenario::SameValue::kFine,
                         scenario::Naming::kOpen);
-  return model ? model : Error{"--set " + model.error().message};
+  if (!model) return Error{"--set " + model.error().message};
+  if (verb.scenario.empty() && model.value().cluster.has_zookeeper()) {
+    // The lab's own defaults are no reason for a note.
+    std::erase_if(model.value().cluster.config, [&settings](const auto& config) {
+      const auto sets_it = [&config](const std::string& one) { return one.contains(config.first); };
+      return zk_mode::is_only_for_kraft(config.first) && std::ranges::none_of(settings, sets_it);
+    });
+  }
+  return model;
 }
 
 Result<> add_limits(const LabVerb& verb, LabSetup& setup, lab::LabOptions& options) {

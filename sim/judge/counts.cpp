@@ -338,7 +338,7 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   }
   out["longest rebalance"] = longest.whole_ms();
   out["time without owner"] = any_time.whole_ms();
-  for (const auto& [ref, lag] : lags_of(state, run_.history(), &run_.group_costs(), filter.group)) {
+  for (const auto& [ref, lag] : lags_of(state, run_.history(), run_.group_costs(), filter.group)) {
     const std::string topic(topic_of(ref.topic));
     if (has_topic(filter, topic) && !state.is_fuzzed(topic)) out["lag"] += lag;
   }

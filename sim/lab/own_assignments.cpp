@@ -66,7 +66,7 @@ void add_leftovers(const run::Run& run, const Assignees& who, run::Evidence& evi
   const checkers::ClusterState& state = run.suite().state();
   std::map<PartitionRef, std::int64_t> counted;
   if (!who.group.empty())
-    counted = run::lags_of(state, run.history(), &run.group_costs(), who.group);
+    counted = run::lags_of(state, run.history(), run.group_costs(), who.group);
   Leftover unread, uncommitted;
   for (const PartitionRef ref : run.history().partitions_of(who.topic)) {
     checkers::GroupPartition without_offset;

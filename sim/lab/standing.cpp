@@ -26,14 +26,13 @@ bool has_only_greeted(const Client& client) {
   });
 }
 
-std::optional<std::int64_t> summed_lag(const run::Run& run, const run::GroupCosts* costs,
-                                       const std::string& group,
+std::optional<std::int64_t> summed_lag(const run::Run& run, const std::string& group,
                                        const std::vector<std::string>& topics) {
   const checkers::GroupState* known = run.suite().state().groups().find(group_ref(group));
   if (known == nullptr || known->partitions.empty()) return std::nullopt;
   std::int64_t lag = 0;
   for (const auto& [ref, records] :
-       run::lags_of(run.suite().state(), run.history(), costs, group)) {
+       run::lags_of(run.suite().state(), run.history(), run.group_costs(), group)) {
     const std::string* topic = run.driver().watch().name_of(ref.topic);
     if (topic != nullptr && run::fits_any(topics, *topic)) lag += records;
   }
@@ -45,7 +44,7 @@ void add_groups(const run::Run& run, const std::vector<std::string>& topics,
   const std::size_t enough = out.size() + kToldMax;
   for (const auto& [name, members] : run.driver().roster().foreign_members) {
     const note::GroupStateChanged* group = run.driver().watch().group(name);
-    const std::optional<std::int64_t> lag = summed_lag(run, &run.group_costs(), name, topics);
+    const std::optional<std::int64_t> lag = summed_lag(run, name, topics);
     const bool unsettled = group != nullptr && group->members > 0 && topics.empty() &&
                            group->state != note::GroupState::kStable;
     if (out.size() >= enough || (lag.value_or(0) == 0 && !unsettled)) continue;
@@ -107,12 +106,13 @@ std::string_view why_commit_failed(protocol::ErrorCode error) {
 }  // namespace
 
 std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group) {
-  return summed_lag(run, nullptr, group, {});
+  return summed_lag(run, group, {});
 }
 
 std::int64_t unreplicated_of(const run::Run& run, const std::string& group) {
   std::int64_t records = 0;
-  for (const auto& [ref, lag] : run::lags_of(run.suite().state(), run.history(), nullptr, group)) {
+  for (const auto& [ref, lag] :
+       run::lags_of(run.suite().state(), run.history(), run.group_costs(), group)) {
     const checkers::PartitionState* partition = run.suite().state().find(ref);
     if (partition == nullptr || partition->deleted || !partition->leader) continue;
     if (const checkers::ReplicaState* leader = partition->replica(*partition->leader))

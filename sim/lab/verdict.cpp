@@ -294,6 +294,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
     if (!judging.unique) fates.add_possible_timeouts_to(evidence);
     lab.feed().add_gaps_to(evidence, expect);
     add_hidden_misses(lab, reads.namesakes(), expect, evidence);
+    reads.stale_fetches().add_to(copy.history(), evidence);
     add_own_assignments(copy, evidence);
     for (const scenario::Outputs& one : expect.outputs)
       add_repeated_keys(lab.run(), lab.ledger(), one, evidence);

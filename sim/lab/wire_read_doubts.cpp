@@ -78,8 +78,8 @@ void ReadDoubts::leaves(Ledger::Line line, NodeIndex client, history::ReaderId g
 std::map<PartitionRef, Duration> ReadDoubts::uncommitted_since(history::ReaderId group,
                                                                Instant from) const {
   const history::History& history = run_.history();
-  std::map<PartitionRef, std::int64_t> lags =
-      run::lags_of(run_.suite().state(), history, nullptr, history.readers()[group].group);
+  std::map<PartitionRef, std::int64_t> lags = run::lags_of(
+      run_.suite().state(), history, run_.group_costs(), history.readers()[group].group);
   std::map<PartitionRef, Duration> out;
   for (const auto& [ref, partition] : history.partitions()) {
     const history::Reading* reading = history.reading(group, ref);

@@ -277,6 +277,13 @@ void WireReads::position(const Client& client, history::ReaderId id, PartitionRe
                        end_at_commit(reader.group, ref, to));
 }
 
+// Whether the offset is the group's committed one, or the result of a reset.
+bool WireReads::starts_anew(const Client& client, PartitionRef ref, Offset at) {
+  const std::optional<Offset> committed = hints_[{client.node, ref}].committed;
+  return committed &&
+         (committed == at || (*committed < Offset(0) && listed_[client.node][ref].contains(at)));
+}
+
 void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, Asked asked) {
   Fetching& fetching = fetches_[line][ref];
   const auto [broker, to, read_committed, by_name] = asked;
@@ -292,6 +299,8 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
     if (!history().readers()[reader].joins) history().assigned(reader, ref, run_.world().now());
     // The Java client fetches a partition again only when poll() has returned all of it.
     if (client.software.starts_with("apache-kafka-java")) doubts_.unread().taken(reader, ref, to);
+    if (to != fetching.asked)
+      stale_.fetches(line, reader, ref, to, to == fetching.next && !starts_anew(client, ref, to));
     const std::uint32_t rebalances = history().readers()[reader].rebalances;
     doubts_.fetches(line, {client.node, broker, reader, ref}, to,
                     ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
@@ -405,6 +414,16 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
   }
 }
 
+bool WireReads::may_have_revoked(const Client& client, history::ReaderId reader,
+                                 const Fetching& fetching) {
+  const history::Reader& of = history().readers()[reader];
+  const checkers::GroupState* group = run_.suite().state().groups().find(group_ref(of.group));
+  const auto& own = memberships_[client.node];
+  return fetching.rebalances != of.rebalances ||
+         (group != nullptr && note::rebalances(group->state)) ||
+         (own.contains(of.group) && !own.at(of.group).active);
+}
+
 void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef ref,
                         const protocol::Batch& batch) {
   using Identity = history::Deliveries::Identity;
@@ -429,8 +448,13 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
         sure ? Identity::kSureAfterChange : Identity::kUnsure, reader == readers.back(),
         // Its client discards the response to a request from before a rebalance.
         one_group ? std::optional(fetching.rebalances) : std::nullopt};
-    for (const history::Range& range : ranges)
+    const bool stale = one_group && may_have_revoked(client, reader, fetching);
+    for (const history::Range& range : ranges) {
+      const history::Reading* before = history().reading(reader, ref);
+      stale_.sent({line, client.node.value(), range.from, range.next}, reader, ref, stale,
+                  before == nullptr ? Offset(0) : before->furthest);
       history().delivered(delivery, ref, range, run_.world().now());
+    }
     history().nothing_to_read(reader, ref, fetching.next);
     namesakes_.got(line, reader, ref, fetching.asked, fetching.next);
   }

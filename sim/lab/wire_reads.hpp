@@ -15,6 +15,7 @@
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_namesakes.hpp"
 #include "sim/lab/wire_read_doubts.hpp"
+#include "sim/lab/wire_stale_fetches.hpp"
 #include "sim/lab/wire_subscriptions.hpp"
 
 namespace logarium::protocol {
@@ -54,6 +55,7 @@ class WireReads {
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
+  [[nodiscard]] const StaleFetches& stale_fetches() const { return stale_; }
   // A copy for a verdict. It has brought `history` in line with the offsets that coordinators have:
   // they may have stored a commit whose client got an error or no response, or lost one.
   // REQUIRES: `history` is a copy of the run's, and outlives the result.
@@ -156,6 +158,9 @@ class WireReads {
   void subscribe(const std::string& group);
   void match_patterns(const std::string& group, Membership& own);
   void match_new_topics();
+  [[nodiscard]] bool may_have_revoked(const Client& client, history::ReaderId reader,
+                                      const Fetching& fetching);
+  [[nodiscard]] bool starts_anew(const Client& client, PartitionRef ref, Offset at);
   void hear_search(const Client& client, const Message& request);
   void hear_membership(Ledger::Line line, const Client& client, const Message& request);
   void hear_assignment(Ledger::Line line, const Client& client, const Message& request,
@@ -228,6 +233,7 @@ class WireReads {
   history::History* history_ = &run_.clients().history();
   ReadDoubts doubts_;
   Namesakes namesakes_{run_};
+  StaleFetches stale_;
   std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
   std::map<NodeIndex, std::map<std::string, Membership>> memberships_;
   std::map<std::string, history::ReaderId> groups_;

@@ -142,6 +142,7 @@ void WireReads::hear_progress(std::vector<Commit> commits) {
         .reader(*commit.reader)
         .commit_topics.emplace(commit.group, history().partitions().at(ref).topic);
     namesakes_.commits(*commit.reader, ref, commit.group);
+    stale_.commits(*commit.reader, ref, commit.offset);
     if (doubts_.unread().commits(*commit.reader, ref, commit.offset))
       doubts_.pauses().progressed(commit.client, run_.world().now());
   }

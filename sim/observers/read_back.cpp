@@ -51,13 +51,26 @@ std::int64_t removed_after_use(const checkers::ClusterState& state, const histor
 }
 
 Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPartition& one,
-                      const GroupCosts* costs) {
+                      const GroupCosts& costs) {
   if (const std::optional<Offset> committed = one.committed()) return *committed;
-  if (group.state != note::GroupState::kDead || costs == nullptr ||
-      !costs->groups().contains(group.ref))
-    return Offset(0);
-  const auto& known = costs->groups().at(group.ref).partitions;
+  const bool empty =
+      group.state == note::GroupState::kDead || group.state == note::GroupState::kEmpty;
+  if (!empty || !costs.groups().contains(group.ref)) return Offset(0);
+  const auto& known = costs.groups().at(group.ref).partitions;
   return known.contains(one.ref) ? known.at(one.ref).deleted.value_or(Offset(0)) : Offset(0);
+}
+
+// Whether a tool has deleted the offset of a topic that the group's members have unsubscribed from.
+bool is_retired(const history::History& history, const std::string& group,
+                const checkers::GroupPartition& one) {
+  if (!one.deleted || one.committed() || !history.partitions().contains(one.ref)) return false;
+  bool unsubscribed = false;
+  for (const auto& [id, reading] : history.partitions().at(one.ref).readings) {
+    if (history.readers()[id].group != group) continue;
+    if (!reading.unsubscribed) return false;
+    unsubscribed = true;
+  }
+  return unsubscribed;
 }
 
 }  // namespace
@@ -147,12 +160,13 @@ std::int64_t lag_in(const checkers::ClusterState& state,
 
 std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                              const history::History& history,
-                                             const GroupCosts* costs, const std::string& group) {
+                                             const GroupCosts& costs, const std::string& group) {
   std::map<PartitionRef, std::int64_t> out;
   const GroupRef named = group_ref(group);
   for (const checkers::GroupState& known : state.groups().all()) {
     if (!group.empty() && known.ref != named) continue;
     for (const checkers::GroupPartition& one : known.partitions) {
+      if (is_retired(history, known.name, one)) continue;
       out[one.ref] += lag_from(state, one.ref, last_offset_of(known, one, costs)) +
                       removed_after_use(state, history, known.name, one);
     }

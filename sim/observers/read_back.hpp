@@ -25,11 +25,11 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
 [[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
                                   const checkers::GroupPartition& committed);
 // The same by partition, for one group or, without a name, summed over all. A group also lags where
-// its readers never got as far as an assignment or a commit. A deleted group keeps its last
-// offsets, unless `costs` is null.
+// its readers never got as far as an assignment or a commit. A group without members keeps the
+// offsets that a tool has deleted.
 [[nodiscard]] std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                                            const history::History& history,
-                                                           const GroupCosts* costs,
+                                                           const GroupCosts& costs,
                                                            const std::string& group);
 
 // The batches above the high watermark, in the log of the leader or of its best successor.

@@ -256,7 +256,7 @@ def test_a_lab_serves_a_real_client_through_a_controller_failover():
         kcat(lab.bootstrap, *send, text='b\n')
         lab.heal()
         same(consume_all(lab.bootstrap, 'orders'), ['a', 'b'])
-        lab.verdict()
+        same('has no effect' in lab.verdict()['report'], False)
 
 
 if __name__ == '__main__':
