@@ -166,6 +166,28 @@ void add_hidden_misses(const Lab& lab, const Namesakes& namesakes, const scenari
   }
 }
 
+void add_stale_fetches(const StaleFetches& stale, const history::History& history,
+                       run::Evidence& evidence) {
+  for (const auto& [key, all] : stale.doubtful()) {
+    const auto& [reader, ref] = key;
+    const history::Partition& partition = history.partitions().at(ref);
+    if (all.empty() || partition.deleted || !evidence.covers(partition.topic)) continue;
+    const std::string& group = history.readers()[reader].group;
+    const Offset committed = partition.readings.at(reader).last_commit;
+    run::Evidence::HiddenMisses misses{all.front().client, reader, group, partition.topic};
+    for (const StaleFetches::Sent& one : all) {
+      (one.passed || committed > one.from ? misses.skipped : misses.undelivered) +=
+          one.next - one.from;
+    }
+    evidence.hidden_misses.push_back(misses);
+    evidence.remarks.push_back(printable(fmt::format(
+        "group {} may have {} {} records of {}-{} from offset {}: they were sent only to a member "
+        "that was giving up the partition, and clients discard such a response",
+        group, misses.skipped > 0 ? "skipped" : "missed", misses.skipped + misses.undelivered,
+        partition.topic, ref.partition.value(), all.front().from.value())));
+  }
+}
+
 // Apart from those of other tests' clients.
 void add_coordinator_searches(const Lab& lab, const std::set<history::ClientId>& earlier,
                               run::Evidence& evidence) {
@@ -294,7 +316,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
     if (!judging.unique) fates.add_possible_timeouts_to(evidence);
     lab.feed().add_gaps_to(evidence, expect);
     add_hidden_misses(lab, reads.namesakes(), expect, evidence);
-    reads.stale_fetches().add_to(copy.history(), evidence);
+    add_stale_fetches(reads.stale_fetches(), copy.history(), evidence);
     add_own_assignments(copy, evidence);
     for (const scenario::Outputs& one : expect.outputs)
       add_repeated_keys(lab.run(), lab.ledger(), one, evidence);

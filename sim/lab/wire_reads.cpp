@@ -300,7 +300,7 @@ void WireReads::ask(Ledger::Line line, const Client& client, PartitionRef ref, A
     // The Java client fetches a partition again only when poll() has returned all of it.
     if (client.software.starts_with("apache-kafka-java")) doubts_.unread().taken(reader, ref, to);
     if (to != fetching.asked)
-      stale_.fetches(line, reader, ref, to, to == fetching.next && !starts_anew(client, ref, to));
+      stale_.fetches(client.node.value(), reader, ref, to, starts_anew(client, ref, to));
     const std::uint32_t rebalances = history().readers()[reader].rebalances;
     doubts_.fetches(line, {client.node, broker, reader, ref}, to,
                     ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
@@ -451,7 +451,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
     const bool stale = one_group && may_have_revoked(client, reader, fetching);
     for (const history::Range& range : ranges) {
       const history::Reading* before = history().reading(reader, ref);
-      stale_.sent({line, client.node.value(), range.from, range.next}, reader, ref, stale,
+      stale_.sent({client.node.value(), range.from, range.next}, reader, ref, stale,
                   before == nullptr ? Offset(0) : before->furthest);
       history().delivered(delivery, ref, range, run_.world().now());
     }

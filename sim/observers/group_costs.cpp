@@ -272,12 +272,14 @@ struct GroupCosts::Folder {
 };
 
 void GroupCosts::on_event(const world::World& world, const checkers::ClusterState& state,
-                          const world::EventView& event, const Subscribed& subscribed) {
+                          const world::EventView& event, const Subscribed& subscribed,
+                          std::size_t unnamed) {
   const auto* received = std::get_if<Received>(event.input);
   if (received != nullptr && received->frame.body) on_request(world, event, received->frame);
   const Folder folder{*this, state, event, subscribed};
-  // A new topic is known by its name one event later.
-  if (std::exchange(has_new_partitions_, false)) {
+  // A new topic is known by its name one event later at the earliest.
+  const bool named = std::exchange(unnamed_, unnamed) > unnamed;
+  if (std::exchange(has_new_partitions_, false) || named) {
     for (auto& [ref, group] : groups_) folder.count_partitions(group, subscribed(ref));
   }
   if (const std::optional<GroupRef> ref = subscribing_group(world, event);

@@ -69,9 +69,9 @@ class GroupCosts {
   };
   // The topics that simulated members of the group read now. What nobody wants needs no owner.
   using Subscribed = std::function<std::set<Uuid>(GroupRef)>;
-  // `state` has the event already.
+  // `state` has the event already. `unnamed` topics exist that `subscribed` cannot return yet.
   void on_event(const world::World& world, const checkers::ClusterState& state,
-                const world::EventView& event, const Subscribed& subscribed);
+                const world::EventView& event, const Subscribed& subscribed, std::size_t unnamed);
 
   [[nodiscard]] const std::map<GroupRef, Group>& groups() const { return groups_; }
   // The client that joined or asked to join with this member id, if it had done so by then.
@@ -100,6 +100,7 @@ class GroupCosts {
   std::map<NodeIndex, std::string> client_ids_;
   std::set<Uuid> deleted_;  // topics
   std::set<PartitionRef> placed_;
+  std::size_t unnamed_ = 0;
   bool has_new_partitions_ = false;  // or one that was held by name is free
 };
 

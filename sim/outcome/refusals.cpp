@@ -249,31 +249,37 @@ bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
   return quota != nullptr && !limits_a_client(run, *quota);
 }
 
-// Whether no `delete records` of this fault has moved a log start. The offset is the broker's
-// choice when the request arrives.
+// Whether no leader moved its log start between a `delete records` of this fault and its answer.
 bool deleted_no_records(const Run& run, const workload::AdminApplication& admin,
                         std::size_t fault) {
   const auto* deletes = run.plan().model.faults[fault].action.as<scenario::faults::DeleteRecords>();
   if (deletes == nullptr) return false;
   const TopicPartition named = scenario::faults::partition_of(deletes->partition);
   const std::vector<CommandId>& commands = run.driver().outcomes()[fault].commands;
+  const auto& late = run.driver().late_answers();
   auto command = commands.begin();
   for (const scenario::Realised& fired : run.driver().realised()) {
     if (fired.fault != fault || command == commands.end()) continue;
+    const auto answer = std::ranges::find(late, *command, &scenario::LateAnswer::command);
     const workload::AdminApplication::Outcome* outcome = admin.outcome(*command++);
     if (outcome == nullptr || decision_in(*outcome).error != ErrorCode::kNone) return false;
-    const Offset start(protocol::as<protocol::DeleteRecordsResponse>(*outcome->response)
-                           .topics.at(0)
-                           .partitions.at(0)
-                           .low_watermark);
-    const auto had_less = [&](const checkers::PartitionState& one) {
-      return one.promise.name == named.topic && one.ref.partition == named.partition &&
-             one.retained_from(fired.event) < start && start <= one.retained_from(UINT64_MAX);
+    // Apache Kafka shows only where its log starts now.
+    if (run.world().options().foreign != nullptr) {
+      const auto& told = protocol::as<protocol::DeleteRecordsResponse>(*outcome->response);
+      if (told.topics.at(0).partitions.at(0).low_watermark > 0) return false;
+      continue;
+    }
+    const Instant until =
+        answer != late.end() ? answer->answered : *run.driver().ready_at() + fired.at + seconds(1);
+    const auto is_meanwhile = [&](const checkers::LossEvent& one) {
+      return one.kind == checkers::LossEvent::Kind::kDeleteRecords &&
+             one.cause.event > fired.event && one.cause.time <= until;
     };
-    const bool moved = run.world().options().foreign != nullptr
-                           ? start > Offset(0)
-                           : std::ranges::any_of(run.suite().state().partitions(), had_less);
-    if (moved) return false;
+    for (const checkers::PartitionState& one : run.suite().state().partitions()) {
+      if (one.promise.name == named.topic && one.ref.partition == named.partition &&
+          std::ranges::any_of(one.losses, is_meanwhile))
+        return false;
+    }
   }
   return true;
 }

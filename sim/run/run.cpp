@@ -86,7 +86,7 @@ void Run::State::on_event(const world::EventView& event) {
   const bool has_notes = !event.effects->notes.empty();
   if (has_notes || !event.effects->marks.empty() || hindrances.watches_quotas())
     hindrances.on_event(event);
-  group_costs.on_event(world, suite.state(), event, subscribed);
+  group_costs.on_event(world, suite.state(), event, subscribed, driver.watch().unnamed().size());
   feed.on_event(scene, event);
   surprises.on_event(scene, event);
   retention.on_event(scene, event);

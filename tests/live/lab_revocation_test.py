@@ -13,7 +13,8 @@ from serving import eventually
 NOTHING_MISSED = {'at most': {'skipped': 0, 'undelivered': 0}}
 
 
-@with_each('stays', 'leaves', 'leaves and fetches on', 'leaves and is followed')
+@with_each('stays', 'leaves', 'leaves and fetches on', 'leaves, reconnects and fetches on',
+           'leaves and is followed')
 def test_a_response_after_a_leave_is_in_doubt(how):
     with Lab('--topic', 'a') as lab:
         one = Member(lab, 'x', 'a')
@@ -25,6 +26,8 @@ def test_a_response_after_a_leave_is_in_doubt(how):
             one.heartbeat()
         lab.client().produce(records(3), topic='a')
         one.hand.fetch(0, topic='a')
+        if 'reconnects' in how:
+            one.hand.connections.pop(lab.leader('a')).socket.close()
         if how.endswith('fetches on'):
             one.hand.fetch(3, topic='a')
         if how.endswith('followed'):

@@ -160,6 +160,15 @@ class Idle(unittest.TestCase):
         self.assertEqual(list(idle({**deletes('3s'), 'label': 'first'}, deletes('4s'),
                                    clients=[producer(records=10)])), ['a'])
 
+    def test_delete_records_at_an_unclean_leader_with_a_lower_log_start(self):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': True}}
+        result = run(topics=[topic], clients=[producer(rate='20/s')], faults=[
+            {'at': '3s', 'stop': 'broker(2)', 'for': '15s'}, {'at': '14s', 'delete records': 't-0'},
+            {'at': '15s', 'crash': 'broker(1)'},
+            {'at': '32s', 'delete records': {'partition': 't-0', 'before': 50}}])
+        self.assertEqual(result['faults_without_effect'], [])
+
     def test_a_rack_may_hold_a_controller(self):
         error = {'target': ['rack(a)', 'rack(b)', 'rack(c)'], 'api': 'BrokerHeartbeat',
                  'error': 'NOT_CONTROLLER'}

@@ -300,6 +300,14 @@ class GroupCounts(Case):
         self.assertAlmostEqual(result['counts']['time without owner'], 3000, delta=200)
         self.assertEqual(result['availability']['without_reads'], [])
 
+    def test_its_further_partitions_have_no_owner_in_either_mode(self):
+        """The member is paused for 19 s after the topic has come back, and took 3 s to start."""
+        for mode in 'kraft', 'zookeeper':
+            result = run(cluster={'metadata': mode}, duration='90s', clients=[member()],
+                         faults=[fault(9, 'pause', 'members(g)', 20), fault(9, 'delete topic', 't'),
+                                 fault(10, 'create topic', {'name': 't', 'partitions': 3})])
+            self.assertGreater(result['counts']['time without owner'], 21_500, mode)
+
     def test_a_member_that_crashes_meanwhile_does_not(self):
         slow = member(processing={'per record': '20ms'}, config={'max.poll.records': 10})
         result = run(clients=[producer(), slow], phases=[{'chaos': '30s'}],

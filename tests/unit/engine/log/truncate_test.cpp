@@ -89,6 +89,21 @@ TEST_CASE("a truncation inside a batch removes the whole batch") {
   }
 }
 
+TEST_CASE("an epoch that a truncation removes does not move into a gap before it") {
+  LogHost host(config_of(0, 1'000'000));
+  host.create();
+  for (const int epoch : {0, 1}) {
+    protocol::Batch batch = make_batch({4});
+    batch.restamp(Offset(10 * epoch), LeaderEpoch(epoch));
+    REQUIRE(host.step([&](StepContext& ctx) { return host->append_as_follower(ctx, batch); }));
+    host.settle();
+  }
+  truncate(host, 12);
+  host.settle();
+  CHECK(host->log_end() == Offset(4));
+  CHECK(host->latest_epoch() == LeaderEpoch(0));
+}
+
 TEST_CASE("appends in flight are truncated with the rest") {
   LogHost host;
   host.create();
