@@ -13,15 +13,17 @@ from serving import eventually
 NOTHING_MISSED = {'at most': {'skipped': 0, 'undelivered': 0}}
 
 
-@with_each('stays', 'leaves', 'leaves and fetches on', 'leaves, reconnects and fetches on',
-           'leaves and is followed')
-def test_a_response_after_a_leave_is_in_doubt(how):
+@with_each('stays', 'leaves', 'leaves and fetches on', 'leaves and is followed',
+           'is joined', 'is joined, reconnects and fetches on')
+def test_a_response_after_a_leave_or_in_a_rebalance_is_in_doubt(how):
     with Lab('--topic', 'a') as lab:
         one = Member(lab, 'x', 'a')
         for _ in range(3):
             one.heartbeat()
         one.hand.fetch(0, topic='a')
-        if how != 'stays':
+        if how.startswith('is joined'):
+            Member(lab, 'y', 'a')
+        if how.startswith('leaves'):
             one.epoch = -1
             one.heartbeat()
         lab.client().produce(records(3), topic='a')
@@ -36,8 +38,9 @@ def test_a_response_after_a_leave_is_in_doubt(how):
                 other.heartbeat()
             other.hand.fetch(0, topic='a')
         verdict = lab.judge(expect=NOTHING_MISSED)
-        has(verdict, verdict='inconclusive' if how == 'leaves' else 'pass')
-        same('may have missed 3 records of a-0' in verdict['report'], how == 'leaves')
+        in_doubt = how in ('leaves', 'is joined')
+        has(verdict, verdict='inconclusive' if in_doubt else 'pass')
+        same('may have missed 3 records of a-0' in verdict['report'], in_doubt)
 
 
 @with_each('classic', 'consumer')
