@@ -36,6 +36,29 @@ bool elected_by_forgetful(const ClusterState& state, const PartitionState& metad
   return holders * 2 <= voters;
 }
 
+// Recovery drops a corrupt batch and all behind it. These are the recoveries without which a
+// majority would hold the committed metadata; none if they do not suffice.
+std::vector<Cause> rotten_recoveries(const ClusterState& state, const PartitionState& metadata) {
+  const Offset end = committed(metadata);
+  std::vector<Cause> out;
+  std::size_t voters = 0, holders = 0;
+  for (const NodeState& node : state.nodes()) {
+    if (!node.votes()) continue;
+    ++voters;
+    const auto dropped = [&](const LossEvent& loss) {
+      return loss.kind == LossEvent::Kind::kRecoveryCut && loss.replica == node.id &&
+             loss.from < end && loss.cause.time >= node.rotten_since;
+    };
+    if (holds(metadata, metadata.replica(node.id), end)) {
+      ++holders;
+    } else if (const auto loss = std::ranges::find_if(metadata.losses, dropped);
+               loss != metadata.losses.end() && node.rot_in(metadata)) {
+      out.push_back(loss->cause);
+    }
+  }
+  return (holders + out.size()) * 2 > voters ? out : std::vector<Cause>();
+}
+
 }  // namespace
 
 ExplainedLoss QuorumMemory::forget(const ClusterState::At& at, Offset knew, std::string why) {
@@ -86,12 +109,20 @@ std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
   if (!lost_ && node.kind == world::NodeKind::kZooKeeper) return hear_zookeeper(state, at, note);
   if (lost_ || metadata == nullptr || !node.votes()) return std::nullopt;
   if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
-    if (forgetful_.empty() || role->role != note::QuorumRole::kLeader) return std::nullopt;
-    if (!elected_by_forgetful(state, *metadata, node)) return std::nullopt;
-    return forget(at, committed(*metadata),
-                  fmt::format("voters of the metadata quorum whose disks had been wiped elected "
-                              "{}, which lacks committed metadata",
-                              name_of(node.id)));
+    if (role->role != note::QuorumRole::kLeader || !elected_by_forgetful(state, *metadata, node))
+      return std::nullopt;
+    const bool wiped = !forgetful_.empty();
+    for (Cause& cause : rotten_recoveries(state, *metadata))
+      forgetful_.push_back({Offset(0), std::move(cause)});
+    if (forgetful_.empty()) return std::nullopt;
+    ExplainedLoss loss = forget(
+        at, committed(*metadata),
+        fmt::format(
+            "voters of the metadata quorum whose {} elected {}, which lacks committed metadata",
+            wiped ? "disks had been wiped" : "logs had flipped bits", name_of(node.id)));
+    if (const ReplicaState* own = metadata->replica(node.id); own != nullptr && !wiped)
+      loss.base = metadata->agreement(*own);
+    return loss;
   }
   const auto same = [&at](const Forgetful& one) { return one.cause.node == at.node; };
   if (!note.is<note::DiskWiped>()) {

@@ -137,16 +137,15 @@ struct GroupCosts::Folder {
   }
   // A partition needs an owner even if no member ever receives it.
   void count_partitions(Group& of, const std::set<Uuid>& topics) const {
+    std::set<std::pair<std::string_view, PartitionIndex>> owned;
+    for (const auto& [member, ref] : of.held_by_name) {
+      if (const auto* former = state.find(ref)) owned.emplace(former->promise.name, ref.partition);
+    }
     for (const Uuid topic : topics) {
       for (PartitionRef ref{topic, PartitionIndex(0)};; ref.partition = ref.partition.next()) {
         const checkers::PartitionState* partition = state.find(ref);
         if (partition == nullptr || partition->deleted || partition->replicas.empty()) break;
-        const auto precedes = [&](const auto& held) {
-          const checkers::PartitionState* former = state.find(held.second);
-          return held.second.partition == ref.partition && former != nullptr &&
-                 former->promise.name == partition->promise.name;
-        };
-        if (std::ranges::none_of(of.held_by_name, precedes))
+        if (!owned.contains({partition->promise.name, ref.partition}))
           begin_counting(of, of.partitions[ref], event.time);
       }
     }

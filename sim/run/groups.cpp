@@ -87,11 +87,7 @@ bool is_current(const checkers::ClusterState& state, const checkers::GroupState&
 std::string waits_text(const world::World& world, const checkers::ClusterState& state,
                        const std::string& group) {
   const checkers::GroupState* found = state.groups().find(group_ref(group));
-  if (found == nullptr) return {};
-  if (const auto* home = checkers::home_of(state, *found);
-      home != nullptr && checkers::fails_to_load(state, world, *home))
-    return "; its coordinator cannot load its log, in which a bit has flipped";
-  if (!is_current(state, *found)) return {};
+  if (found == nullptr || !is_current(state, *found)) return {};
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
     return fmt::format("; it has waited {} for members to rejoin", waited);
@@ -256,7 +252,12 @@ std::string groups_missing(const world::World& world, const scenario::Driver& dr
     if (left_out.contains(group)) continue;
     std::string missing =
         group_missing(world, driver, state, group, running(world, nodes), excused);
-    if (!missing.empty()) return missing;
+    if (missing.empty()) continue;
+    const checkers::GroupState* known = state.groups().find(group_ref(group));
+    const auto* home = known == nullptr ? nullptr : checkers::home_of(state, *known);
+    if (home == nullptr || !checkers::fails_to_load(state, world, *home)) return missing;
+    return fmt::format("the coordinator of {} cannot load its log, in which a bit has flipped",
+                       group);
   }
   return {};
 }

@@ -130,7 +130,9 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   if (plan_->model.faults[running.fault].action.descriptor().span != Descriptor::Span::kDowntime)
     return;
   for (const NodeIndex node : running.hit.nodes) {
-    if (world.state(node) != world::ProcessState::kUp && !starts_later(world, node))
+    const bool exited = !world.gave_up(node).empty() &&
+                        world.incarnation(node) != running.hit.incarnations.at(node);
+    if (world.state(node) != world::ProcessState::kUp && !starts_later(world, node) && !exited)
       realised.kept_down.push_back(node);
     if (shutdowns_.to_restart.contains(node)) realised.stopping.push_back(node);
   }

@@ -102,6 +102,20 @@ class NamedCauses(unittest.TestCase):
         self.assertEqual([one['violations'] for one in results], [[]] * 5)
         self.assertTrue(any('bits have flipped' in str(one['reasons']) for one in results))
 
+    def test_a_majority_of_voters_with_rotten_logs_loses_metadata(self):
+        def verdicts(*ids):
+            rot = {'target': [f'controller({one})' for one in ids],
+                   'path': '__cluster_metadata-0/*.log'}
+            results = [run(seed=seed, duration='45s', clients=[producer(rate='3/s')],
+                           faults=[{'at': '10s', 'bit rot': rot},
+                                   {'at': '12s', 'for': '2s', 'crash': 'controllers'}])
+                       for seed in range(1, 6)]
+            self.assertEqual([one['violations'] for one in results], [[]] * 5)
+            return [(one['verdict'], 'logs had flipped bits' in str(one['explained_losses']))
+                    for one in results]
+        self.assertEqual(verdicts(1001, 1002, 1003), [('fail', True)] * 5)
+        self.assertEqual(verdicts(1001), [('pass', False)] * 5)
+
     def test_a_heartbeat_waits_for_a_slow_quorum(self):
         far = {'from': 'servers', 'to': 'servers', 'latency': {'uniform': ['100ms', '400ms']}}
         result = run(cluster={'brokers': 3, 'controllers': 3, 'roles': 'combined', 'config': {
