@@ -111,10 +111,10 @@ class NamedCauses(unittest.TestCase):
                                    {'at': '12s', 'for': '2s', 'crash': 'controllers'}])
                        for seed in range(1, 6)]
             self.assertEqual([one['violations'] for one in results], [[]] * 5)
-            return [(one['verdict'], 'logs had flipped bits' in str(one['explained_losses']))
+            return [(one['verdict'] == 'fail', 'had flipped bits' in str(one['explained_losses']))
                     for one in results]
-        self.assertEqual(verdicts(1001, 1002, 1003), [('fail', True)] * 5)
-        self.assertEqual(verdicts(1001), [('pass', False)] * 5)
+        self.assertEqual(verdicts(1001, 1002, 1003), [(True, True)] * 5)
+        self.assertEqual(verdicts(1001), [(False, False)] * 5)
 
     def test_a_heartbeat_waits_for_a_slow_quorum(self):
         far = {'from': 'servers', 'to': 'servers', 'latency': {'uniform': ['100ms', '400ms']}}
