@@ -227,8 +227,8 @@ def test_prediction_beside_measurement():
 
 
 def test_some_figures_are_measured_again():
-    """One run on Kafka mostly suffices. A pause of a JVM can spoil its maximum latency, so a miss
-    counts only with the three runs of the manual's method."""
+    """One run on Kafka mostly suffices. But the time without reads varies from 40 to 46 s there, so
+    a miss counts only with the three runs of the manual's method."""
     with tempfile.TemporaryDirectory() as folder:
         def calibrate(action, runs):
             return subprocess.run(
