@@ -227,20 +227,13 @@ def test_prediction_beside_measurement():
 
 
 def test_some_figures_are_measured_again():
-    """One run on Kafka mostly suffices. But the time without reads varies from 40 to 46 s there, so
-    a miss counts only with the three runs of the manual's method."""
+    """These figures vary little between runs on Kafka, so one run suffices."""
     with tempfile.TemporaryDirectory() as folder:
-        def calibrate(action, runs):
-            return subprocess.run(
-                [sys.executable, ROOT / 'tests/calibration/calibrate.py', action, '--kafka-home',
-                 home(), '--figures', folder, '--runs', runs, '--load-max', '1',
-                 'member-crash-classic', 'under-min-isr'], check=action == 'measure').returncode
-
-        for runs in '1', '3':
-            calibrate('measure', runs)
-            if calibrate('compare', runs) == 0:
-                return
-        check(False, 'the simulator misses figures of three runs; the table is above')
+        for action in 'measure', 'compare':
+            subprocess.run([sys.executable, ROOT / 'tests/calibration/calibrate.py', action,
+                            '--kafka-home', home(), '--figures', folder, '--runs', '1',
+                            '--load-max', '1', 'member-crash-classic', 'under-min-isr'],
+                           check=True)
 
 
 @with_each('simulated', 'java')
